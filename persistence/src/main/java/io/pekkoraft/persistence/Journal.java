@@ -36,7 +36,10 @@ public interface Journal {
     compact(snapshot, firstIndex, KeptLog.NONE);
   }
 
-  /** Compacts, and also keeps older entries for absent members as far as space allows. */
+  /**
+   * Compacts, and also keeps older entries that unreachable members still need, as far as disk
+   * space allows.
+   */
   void compact(SnapshotDescriptor snapshot, long firstIndex, KeptLog kept);
 
   /**

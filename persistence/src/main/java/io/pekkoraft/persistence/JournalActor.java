@@ -73,8 +73,8 @@ class JournalActor extends AbstractPersistentActor {
   /**
    * The number of events per replay request while recovery leaves commands on disk instead of
    * keeping them in the heap (see {@link UnloadRule}). The first request is this small too, because
-   * its events may contain a snapshot from another member that is large enough to switch recovery
-   * to that mode.
+   * one of its events may describe a snapshot that was received from another member. If that
+   * snapshot is large, recovery switches to leaving commands on disk.
    */
   private static final int SMALL_PAGE = 32;
 
@@ -100,7 +100,7 @@ class JournalActor extends AbstractPersistentActor {
   /** Null after recovery. */
   private @Nullable RecoveryCheck recovery;
 
-  /** The stored first event; null until recovery has completed. */
+  /** The journal's first event, which identifies its owner; null until recovery has completed. */
   private @Nullable Founded founded;
 
   private @Nullable Saving saving;
@@ -134,7 +134,7 @@ class JournalActor extends AbstractPersistentActor {
    */
   static JournalActor create(JournalSettings settings, Journal.Listener listener) {
     // The superclass constructor asks for the plug-in ids. At that point, captured variables are
-    // already initialized, but fields are not.
+    // already initialized, but fields are not. So an anonymous subclass supplies the ids.
     return new JournalActor(settings, listener) {
       @Override
       public String journalPluginId() {
@@ -377,8 +377,8 @@ class JournalActor extends AbstractPersistentActor {
   }
 
   /**
-   * Saves the snapshot at the last batch that it replaces, so that later batches are still
-   * replayed.
+   * Makes Pekko store the descriptor at the sequence number of the last batch that the Raft
+   * snapshot replaces, so that later batches are still replayed.
    */
   @Override
   public long snapshotSequenceNr() {
@@ -489,7 +489,8 @@ class JournalActor extends AbstractPersistentActor {
     }
     failed = true;
     Throwable reported = isDamage(cause) ? refusedForRepair(cause) : cause;
-    // A refusal is logged only at DEBUG here, because the member reports it to the operator.
+    // A JournalRefusedException is logged only at DEBUG here, because the member reports it to the
+    // operator.
     LOG.atLevel(reported instanceof JournalRefusedException ? Level.DEBUG : Level.ERROR)
         .setCause(reported)
         .log("{}: the log failed", persistenceId());

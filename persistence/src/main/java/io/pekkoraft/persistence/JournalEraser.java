@@ -51,7 +51,7 @@ public final class JournalEraser {
       ExtendedActorSystem system, String journalPlugin, String snapshotPlugin, String id) {
     CompletableFuture<Done> erased = new CompletableFuture<>();
     // The superclass constructor asks for the plug-in ids. At that point, captured variables are
-    // already initialized, but fields are not.
+    // already initialized, but fields are not. So a local subclass supplies the ids.
     final class WithPlugins extends Eraser {
       WithPlugins() {
         super(id, erased);
@@ -87,7 +87,7 @@ public final class JournalEraser {
     private final String id;
     private final CompletableFuture<Done> erased;
 
-    /** The last event that is to be deleted; 0 if there is none. */
+    /** The sequence number of the last event to delete; 0 if there is none. */
     private long highest;
 
     Eraser(String id, CompletableFuture<Done> erased) {

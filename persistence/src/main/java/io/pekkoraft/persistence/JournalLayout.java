@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The binary format of journal records, version 4. Each record is a {@link Frame} with the magic
- * {@code 'J'} whose body starts with the type:
+ * {@code 'J'} whose body starts with the record's type. In this table, a "counter" is a varint, and
+ * a "name" is a length byte followed by ASCII:
  *
  * <pre>
  * 1 founded    group, node, node incarnation (8 bytes), configuration
@@ -35,16 +36,17 @@ import org.jspecify.annotations.Nullable;
  *                    chain hash before the first entry (8 bytes), run of entries
  *                +16 longest leader stickiness promised, in nanoseconds (counter)
  *                +32 this member needs readmission; no field
- *                +64 the latest process starts: count; for each, member, incarnation (8 bytes),
+ *                +64 latest start of each member: count; for each, member, incarnation (8 bytes),
  *                    start number
  * 3 snapshot   founded (as in 1, without the type), snapshot
  * </pre>
  *
  * <p>Version 2 added the flags above 8, and {@link LogEntry.Kind#SKIP} entries. Version 3 added
- * {@link LogEntry.Kind#CONFIGURATION} entries, entries without payload, process starts, learners,
- * witnesses and joint configurations. Version 4 added {@link LogEntry.Kind#SESSION} entries. Each
- * record is written in the oldest version that can represent it, so a group that does not use the
- * newer features can be downgraded. Version 1 is read but no longer written.
+ * {@link LogEntry.Kind#CONFIGURATION} entries, entries without payload, the latest start of each
+ * member, learners, witnesses and joint configurations. Version 4 added {@link
+ * LogEntry.Kind#SESSION} entries. Each record is written in the oldest version that can represent
+ * it, so a group that does not use the newer features can be downgraded. Version 1 is read but no
+ * longer written.
  *
  * <p>{@link LogValues} and {@link EntryRun} encode the fields. Any change to the layout needs a new
  * version, and older versions must stay readable.

@@ -16,8 +16,8 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  * The Pekko serializer for {@link JournalEvent} and {@link StoredSnapshot}, in the format of {@link
  * JournalLayout}. Thread-safe.
  *
- * <p>Journals store the identifier and the manifest, so neither may ever change. The type and
- * version of a record are part of its bytes.
+ * <p>Journals store this serializer's identifier and manifest with each record, so neither may ever
+ * change. The type and version of a record are part of its bytes.
  */
 public final class JournalSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, PiecesSerializer {

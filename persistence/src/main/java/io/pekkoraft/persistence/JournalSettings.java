@@ -17,8 +17,8 @@ import io.pekkoraft.log.UnloadRule;
  *     default
  * @param snapshotPlugin configuration path of the snapshot-store plug-in; empty for the default
  * @param unloading decides which commands recovery leaves on disk
- * @param followsDeleted true if a group of this name was deleted from this journal. The persistence
- *     id then includes the node's incarnation, even for a founder
+ * @param followsDeleted true if an earlier group of this name was deleted from this node's storage.
+ *     The persistence id then includes the node's incarnation, even for a founder
  */
 public record JournalSettings(
     Founded founded,
@@ -65,7 +65,10 @@ public record JournalSettings(
     return persistenceId(founded.group(), founded.node()) + suffix(founded.nodeIncarnation());
   }
 
-  /** Returns the id suffix of a member that joined later. Names cannot contain '#'. */
+  /**
+   * Returns the suffix of the persistence id of a member that is not a founder. Names cannot
+   * contain '#'.
+   */
   public static String suffix(long incarnation) {
     return String.format("#%016x", incarnation);
   }

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Scans the batches that precede the snapshot. They are kept for lagging members, and recovery
- * skips them. This actor reports them to its parent, and then stops.
+ * Scans the batches in a member's journal that precede its snapshot. They are kept for lagging
+ * members, and recovery skips them. This actor reports them to its parent, the {@link
+ * JournalActor}, and then stops.
  */
 final class KeptLogScan extends AbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(KeptLogScan.class);

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Checks the log while a journal's batches are replayed. It reports missing entries, broken hash
  * chains, and a mismatch with the snapshot.
  *
- * <p>The first batches may contain entries that the snapshot covers, and the entries before those
- * may already be deleted. The log may also end before the snapshot's index, if the snapshot became
- * durable before the entries did. The next entry then follows the snapshot directly.
+ * <p>The first batches may contain entries that the snapshot covers. The log may then begin in the
+ * middle, because earlier entries may already be deleted. The log may also end before the
+ * snapshot's index, if the snapshot became durable before the entries did. The next entry then
+ * follows the snapshot directly.
  */
 final class LogContinuity {
   private @Nullable SnapshotDescriptor snapshot;
@@ -39,7 +40,7 @@ final class LogContinuity {
     long from = batch.truncateFrom();
     if (from > 0) {
       if (from > Math.max(lastIndex(), base().index()) + 1) {
-        return "it truncates from " + from + " a log that ends at " + lastIndex();
+        return "it truncates from " + from + " on, in a log that ends at " + lastIndex();
       }
       log.truncateFrom(from);
     }
@@ -61,7 +62,8 @@ final class LogContinuity {
   }
 
   /**
-   * Checks only the first entry, because decoding has already checked that the others follow it.
+   * Appends a batch's entries. Only the first entry is checked against the log, because decoding
+   * the batch has already checked that its entries are consecutive.
    */
   private @Nullable String append(List<LogEntry> entries) {
     if (entries.isEmpty()) {

@@ -51,7 +51,7 @@ public final class PersistentJournal implements Journal {
    *
    * @param parent context of a classic actor, or of a typed one through {@code Adapter.toClassic}
    * @param name the name of the child actor
-   * @param dispatcher the dispatcher of the child, which never blocks. Prefer the member's
+   * @param dispatcher the dispatcher of the child. The child never blocks. Prefer the member's
    *     dispatcher, so that writes do not queue behind the application's actors
    * @param listener called from the journal's actor
    */

@@ -11,7 +11,7 @@ import io.pekkoraft.persistence.wal.store.EventsLostException;
  * must be admitted again as a new member.
  */
 public final class Readmission {
-  /** Advice for the operator. */
+  /** Advice for the operator. It follows a sentence about the member, to which "It" refers. */
   public static final String ADVICE =
       "It must not vote or acknowledge entries, because confirmed writes could be lost. Put back"
           + " its newest data directory, if that still exists anywhere. Never use an older copy."

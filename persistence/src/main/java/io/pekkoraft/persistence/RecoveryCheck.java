@@ -131,7 +131,7 @@ public final class RecoveryCheck {
               + " are there");
     }
     if (snapshot != null && batches.isEmpty()) {
-      throw damaged("the batch after its snapshot, which holds term and vote, is missing");
+      throw damaged("the batch that follows its snapshot and holds term and vote is missing");
     }
     String wrong = log.complete();
     if (wrong != null) {

@@ -18,7 +18,10 @@ final class RetainedBatches {
   /** The maximum number of batches per read. */
   private static final int MAX_BATCHES_PER_READ = 1024;
 
-  /** At most this many batches stay for absent members, because each takes some heap. */
+  /**
+   * The maximum number of old batches that are kept for unreachable members. Tracking a batch takes
+   * some heap.
+   */
   static final int MAX_KEPT_BATCHES = 500_000;
 
   // Estimates of the bytes that are stored in addition to the payloads.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Opens directories of the local file system; the default. */
+/** The default {@link StorageProvider}, which opens directories of the local file system. */
 @InternalApi
 public final class DirectoryStorageProvider implements StorageProvider {
   @Override

@@ -19,7 +19,7 @@ public final class DurableText {
   private DurableText() {}
 
   /**
-   * Replaces the file; durable when this returns. Blocks.
+   * Replaces the file. The new content is durable when this method returns. Blocks.
    *
    * @param content complete lines, without the checksum
    */

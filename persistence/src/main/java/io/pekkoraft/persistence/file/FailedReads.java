@@ -45,8 +45,8 @@ public final class FailedReads {
   }
 
   /**
-   * Returns whether the disk accepts writes. The test rewrites and flushes a directory's metadata,
-   * so it needs neither a file nor free space.
+   * Returns whether the disk accepts writes. This method rewrites and flushes a directory's
+   * metadata, so it needs neither a file nor free space.
    */
   public static boolean diskAcceptsWrites(Path directory) {
     try {

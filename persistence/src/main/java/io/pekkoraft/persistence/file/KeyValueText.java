@@ -85,7 +85,7 @@ public record KeyValueText(String kind) {
   }
 
   /**
-   * Returns the lines of a file, and none if there is no such file. Blocks.
+   * Returns the lines of a file, or an empty list if there is no such file. Blocks.
    *
    * @throws IllegalArgumentException if it is damaged, or of another kind or format
    */
@@ -93,7 +93,7 @@ public record KeyValueText(String kind) {
     return directory.list().contains(name) ? parse(DurableText.read(directory, name)) : List.of();
   }
 
-  /** Replaces a file; durable when this returns. Blocks. */
+  /** Replaces a file. The new content is durable when this method returns. Blocks. */
   public void write(Storage directory, String name, List<Line> lines) throws IOException {
     DurableText.replace(directory, name, format(lines));
   }

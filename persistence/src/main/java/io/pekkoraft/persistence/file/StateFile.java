@@ -29,8 +29,9 @@ public interface StateFile {
   }
 
   /**
-   * Checks the file against the store's own checksums, if it has any. A member calls this method
-   * before it hashes the file, so that earlier damage does not spread to other members.
+   * Checks the file against the checksums of the database that wrote it, if there are any. A member
+   * calls this method before it hashes the file. Otherwise a file that is already damaged would get
+   * a valid hash, and could spread to other members.
    */
   default void verify() throws IOException {}
 

@@ -5,18 +5,19 @@ import java.nio.file.Path;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Resolves the directory of a store. That is the directory in the store's own setting, or by
- * default a subdirectory of the node's data directory.
+ * Resolves the directory of a store, which here means a local plug-in of Pekko Persistence. That is
+ * the directory in the store's own setting, or by default a subdirectory of the node's data
+ * directory.
  */
 @InternalApi
 public final class StoreDirectories {
-  /** The key of the process's data directory. */
+  /** The configuration key of the process's data directory. */
   public static final String DATA_DIR = "pekko-raft.node.data-dir";
 
-  /** The journal's directory in a data directory. */
+  /** The subdirectory of the data directory that holds the write-ahead log. */
   public static final String JOURNAL = "journal";
 
-  /** The directory of the snapshots' descriptors in a data directory. */
+  /** The subdirectory of the data directory that holds the snapshot descriptors. */
   public static final String DESCRIPTORS = "snapshot-descriptors";
 
   private StoreDirectories() {}
@@ -27,7 +28,7 @@ public final class StoreDirectories {
    * @param plugin the store's section of the configuration
    * @param all the actor system's configuration
    * @param section the configuration path of that section, for the error message
-   * @param inDataDirectory the store's directory in a data directory
+   * @param inDataDirectory the name of the store's default subdirectory in the data directory
    * @throws IllegalArgumentException if neither the store's directory nor the data directory is set
    */
   public static Path of(Config plugin, Config all, String section, String inDataDirectory) {

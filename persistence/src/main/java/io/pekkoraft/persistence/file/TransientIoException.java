@@ -42,8 +42,9 @@ public final class TransientIoException extends IOException {
    * Returns whether the operating system has refused a write or a file system operation. This
    * method looks at the stack trace to see which call has failed, because the JDK hides the error
    * number and localizes the message. A failed read or flush does not count, because data may be
-   * lost. Subclasses of the two exception types do not count either, because they report a
-   * permanent problem, such as a missing file or malformed JSON.
+   * lost. Apart from that, only a plain {@link IOException} or {@link FileSystemException} counts.
+   * Their subclasses do not, because they report a permanent problem, such as a missing file or
+   * malformed JSON.
    */
   private static boolean isRefusedSystemCall(Throwable failure) {
     StackTraceElement[] stack = failure.getStackTrace();

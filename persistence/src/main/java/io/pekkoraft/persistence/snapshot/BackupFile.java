@@ -144,8 +144,8 @@ public final class BackupFile {
           try {
             discard(file, directory.resolve(name.group(1)));
           } catch (DirectoryNotEmptyException foreignFiles) {
-            // The directory holds files of another program. They are left alone, and must not
-            // prevent the next backup.
+            // The directory of this incremental backup holds files of another program. They are
+            // left alone, and must not prevent the next backup.
           }
         }
       }

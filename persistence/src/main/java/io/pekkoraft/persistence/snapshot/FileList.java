@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The list at the beginning of a snapshot that consists of files (docs/format.md, "Lists of
- * files"). To the protocol, such a snapshot is one range of bytes: this list, followed by the
- * content of each file. The list contains the hash of each file, so the hash of the list covers the
- * whole range.
+ * files"). For a transfer between members, such a snapshot is one range of bytes: this list,
+ * followed by the content of each file. The list contains the hash of each file, so the hash of the
+ * list covers the whole range.
  */
 public final class FileList {
 

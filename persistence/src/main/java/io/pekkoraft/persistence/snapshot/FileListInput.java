@@ -10,7 +10,8 @@ import java.util.Objects;
 
 /**
  * Reads a {@link FileList} and its files as one stream. Each chunk is verified before any of its
- * bytes is returned, and skipping reads nothing. No file stays open between two calls.
+ * bytes is returned. Skipped bytes are not read from the disk. No file stays open between two
+ * calls.
  *
  * <p>Because the files form one byte range, they can be transferred with the same messages as a
  * single-file snapshot. A receiver skips a file that it already has by asking for a later offset,

@@ -114,8 +114,8 @@ final class FilePool {
   }
 
   /**
-   * Returns the key under which a file's hash is cached, or null. Small files are not cached,
-   * because they can be replaced without a visible change of their modification time.
+   * Returns the key under which a file's hash is cached, or null. The hash of a small file is not
+   * cached, because such a file can be replaced without a visible change of its modification time.
    */
   private static @Nullable String identityOf(StateFile file) throws IOException {
     Path path = file.path();
@@ -153,7 +153,7 @@ final class FilePool {
     }
   }
 
-  /** Gives a flushed list its final name, durably. */
+  /** Durably renames the flushed file of a list to its final name. */
   SnapshotFile publish(String temporary, long index, FileList list) throws IOException {
     String name = SnapshotFiles.name(index, list.nameEnding());
     storage.syncDirectory(); // the files must be durable before the list is
@@ -178,8 +178,8 @@ final class FilePool {
   }
 
   /**
-   * Renames a damaged file, so that the next snapshot does not reuse it. That snapshot verifies,
-   * hashes and links the state machine's file again.
+   * Renames a damaged file, so that the next snapshot does not reuse it. When that snapshot is
+   * written, the state machine's original file is verified, hashed and linked again.
    */
   synchronized void putAside(ListedFile damaged) throws IOException {
     if (storage.list().contains(damaged.storedName())) {

@@ -18,10 +18,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a backup whose bytes are fetched part by part. If the state consists of several files, it
- * asks only for those that no earlier backup has, and creates hard links to the others. The backup
- * has its final name from the start, so the caller must not mark the enclosing directory as valid
- * until the backup is complete. All methods block.
+ * Writes a backup whose bytes are fetched part by part. If the state consists of several files,
+ * this class asks only for the files that no earlier backup has, and creates hard links to the
+ * others. The backup has its final name from the start, so the caller must not mark the enclosing
+ * directory as valid until the backup is complete. All methods block.
  */
 public final class IncomingBackup implements Closeable {
   public static final int PART_BYTES = 512 << 10;

@@ -14,9 +14,9 @@ import java.util.stream.IntStream;
 /**
  * An entry of a {@link FileList}.
  *
- * @param name the name that the state machine uses
- * @param hash SHA-256 of the content, hexadecimal
- * @param chunks the length, and the checksum of each chunk
+ * @param name the state machine's name for the file
+ * @param hash the SHA-256 of the file's content, in hexadecimal
+ * @param chunks the length of the file, and the checksum of each of its chunks
  */
 record ListedFile(String name, String hash, SnapshotTrailer chunks) {
 

@@ -169,7 +169,7 @@ public final class SnapshotFiles implements AutoCloseable {
     return ListedState.open(pool, file);
   }
 
-  /** Returns whether the snapshot is a file list with a missing or damaged file. */
+  /** Returns whether the snapshot is a {@link FileList} that names a missing or damaged file. */
   public boolean lacksFiles(SnapshotFile file) {
     try {
       if (FileList.isList(file.name())) {
@@ -319,8 +319,8 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Deletes the snapshots before {@code index}, except for those that {@code kept} and {@code
-   * needed} select.
+   * Deletes the snapshots before {@code index}, except for a few spares and those that are still
+   * needed.
    *
    * @param kept how many of the snapshots before {@code index} to keep as spares, starting with the
    *     newest

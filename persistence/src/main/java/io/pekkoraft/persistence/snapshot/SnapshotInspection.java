@@ -12,12 +12,13 @@ public final class SnapshotInspection {
   private SnapshotInspection() {}
 
   /**
-   * The result of inspecting one file. If there is a defect, the snapshot's fields are not valid.
+   * The result of inspecting one file. If there is a defect, the fields from {@code persistenceId}
+   * on are not valid.
    *
    * @param defect a description of the problem, or null
    * @param newer whether the defect is an unsupported, newer format version
    */
-  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  @SuppressWarnings("ArrayRecordComponent") // these records are never compared
   public record Snapshot(
       String file,
       @Nullable String defect,
@@ -64,7 +65,10 @@ public final class SnapshotInspection {
         name.file(),
         matchesName
             ? null
-            : "it belongs to [" + stored.persistenceId() + "], " + stored.sequenceNr(),
+            : "it belongs to ["
+                + stored.persistenceId()
+                + "], sequence number "
+                + stored.sequenceNr(),
         false,
         stored.persistenceId(),
         stored.sequenceNr(),

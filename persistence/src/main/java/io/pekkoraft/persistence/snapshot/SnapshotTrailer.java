@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The trailer of a snapshot file ({@code docs/format.md}, "Snapshot files"). It has a checksum for
- * each chunk, so that parts can be verified separately. Files in the oldest format have no trailer.
+ * each chunk, so that each part of the file can be verified separately. Files in the oldest format
+ * have no trailer.
  */
-@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+@SuppressWarnings("ArrayRecordComponent") // trailers are never compared by content
 record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
   static final int CHUNK = 256 << 10;
 

@@ -20,7 +20,7 @@ public final class SnapshotWriter implements Closeable {
 
   /**
    * The file is flushed each time it has grown by this many bytes. A single large flush would stall
-   * the log's flushes for seconds.
+   * the flushes of the write-ahead log for seconds.
    */
   static final int MAX_UNFLUSHED_BYTES = 1 << 20;
 

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file name of a stored snapshot. It contains only a hash of the persistence id, which prevents
- * path traversal and overlong names. The full id is inside the file.
+ * The file name of a stored snapshot. It contains a hash of the persistence id instead of the id
+ * itself, which prevents path traversal and overlong names. The full id is inside the file.
  *
  * @param damaged whether the file was renamed because it is damaged
  */

@@ -22,7 +22,7 @@ record StoredObject(
   private static final int MAX_VERSION_1_BYTES = 1 << 30;
 
   /** An object as Pekko's serialization wrote it. */
-  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  @SuppressWarnings("ArrayRecordComponent") // these records are never compared
   record Serialized(int serializerId, String manifest, byte[] bytes) {}
 
   /**
