@@ -114,7 +114,8 @@ final class StoredSnapshots implements AutoCloseable {
   /**
    * Reads one snapshot.
    *
-   * @throws SnapshotDamagedException if the file is corrupt. Only in this case is the file renamed
+   * @throws SnapshotDamagedException if the file is corrupt. The file is then renamed to mark it as
+   *     damaged. Other failures leave its name unchanged
    * @throws SnapshotTooLargeException if the object exceeds the configured limit
    * @throws UnsupportedSnapshotVersionException if the file has a newer format
    */

@@ -48,7 +48,10 @@ final class JournalCommands {
     }
   }
 
-  /** Prints all damage, its effect on the next start, and advice for the operator. */
+  /**
+   * Prints each damaged place in the log, the effect on the node's next start, and advice for the
+   * operator.
+   */
   private int report(WalDamagedException firstDamage, boolean dumped) throws IOException {
     try {
       LogInspection.Salvage salvage = log.salvage(firstDamage);

@@ -3,8 +3,8 @@ package io.pekkoraft.persistence.tool;
 import io.pekkoraft.log.SnapshotDescriptor;
 
 /**
- * The snapshot from which a member's log continues. The member cannot start without the snapshot's
- * file.
+ * The snapshot that has replaced the beginning of a member's log. The member cannot start without
+ * the snapshot's file.
  *
  * @param group the name of the member's group
  */

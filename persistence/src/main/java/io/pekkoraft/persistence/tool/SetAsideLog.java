@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A read-only view of a write-ahead log that was set aside, which means that its files were renamed
- * with {@code suffix}. The view shows the files under their original names.
+ * A read-only view of a damaged write-ahead log that was set aside, which means that {@code suffix}
+ * was appended to the names of its files. The view shows the files under their original names.
  */
 record SetAsideLog(Storage journal, String suffix) implements Storage {
   private static final String SET_ASIDE = ".set-aside-";

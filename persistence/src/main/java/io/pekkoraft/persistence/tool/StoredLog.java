@@ -29,8 +29,9 @@ public record StoredLog(
     Set<String> lostNeighbours) {
 
   /**
-   * Finds the first of these ids that occurs in the write-ahead log, and returns whether that id
-   * may have lost events.
+   * Finds the first of the given persistence ids that occurs in the write-ahead log, and returns
+   * whether that id may have lost events. If none occurs, returns whether unknown ids may have lost
+   * events.
    */
   public boolean hasLostFirstOf(List<String> ids) {
     String known =
@@ -42,8 +43,8 @@ public record StoredLog(
   }
 
   /**
-   * Determines which group and node own a log that has lost both its first event and its snapshot
-   * descriptor.
+   * Determines which group and node own a damaged log. The owner is normally named in the log's
+   * first event and in its snapshot descriptor, so this is needed only if both are lost.
    */
   public interface Founder {
     /**

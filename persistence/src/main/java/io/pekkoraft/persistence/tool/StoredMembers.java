@@ -39,8 +39,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the recovery checks on all members in a data directory. It checks that each log continues
- * from its snapshot descriptor, and collects the snapshot files that the logs need.
+ * Checks all members in a data directory, as a starting node would. Each log must continue where
+ * its snapshot ends, according to the stored descriptor of that snapshot. This class also collects
+ * the snapshot files that the logs need.
  */
 final class StoredMembers {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();
@@ -58,7 +59,7 @@ final class StoredMembers {
 
   private int code = LogTool.OK;
 
-  /** The newest stored snapshot of an id, with its sequence number. */
+  /** The newest snapshot descriptor of a persistence id, with its sequence number. */
   private record Descriptor(long sequenceNr, StoredSnapshot stored) {}
 
   StoredMembers(PrintStream err) {
@@ -198,7 +199,7 @@ final class StoredMembers {
     }
   }
 
-  /** Returns whether the id belongs to a deleted group. */
+  /** Returns whether the persistence id belongs to a deleted group. */
   private static boolean isErased(LogInspection log, PersistenceId id) throws IOException {
     boolean[] erased = {false};
     if (JournalSettings.isPersistenceId(id.id())) {
@@ -227,8 +228,9 @@ final class StoredMembers {
   }
 
   /**
-   * Returns the event without its commands, because a whole log might not fit into the heap. If the
-   * caller has asked for the logs' content, returns the event unchanged.
+   * Returns the event in the form in which it is kept in memory. If the logs are only checked, the
+   * commands are dropped, because a whole log might not fit into the heap. If the logs are
+   * collected in {@code found}, the event is unchanged.
    */
   private JournalEvent kept(JournalEvent event) {
     return found == null && event instanceof LogBatch batch ? batch.unloaded() : event;

@@ -200,8 +200,9 @@ final class ToolRun {
   }
 
   /**
-   * Reports a missing group directory. If the data directory has no identity file, this is not an
-   * error, because the application may store snapshots elsewhere.
+   * Reports a missing group directory. This is an error only if the data directory has an identity
+   * file. A directory without one may have been laid out by the application, which may store
+   * snapshots elsewhere.
    */
   private int withoutGroup(Path directory, Path group, NeededSnapshot snapshot) {
     Path snapshots = group.resolve(SNAPSHOTS);

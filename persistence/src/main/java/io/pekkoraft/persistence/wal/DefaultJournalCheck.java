@@ -5,8 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns if a distributed application makes the write-ahead log its default journal. The log is a
- * local file, so a persistent actor that moves to another process loses its events.
+ * Warns if a distributed application uses the write-ahead log as the default journal of Pekko
+ * Persistence. The log is a local file, so a persistent actor that moves to another process loses
+ * its events.
  */
 final class DefaultJournalCheck {
   private static final Logger LOG = LoggerFactory.getLogger(DefaultJournalCheck.class);

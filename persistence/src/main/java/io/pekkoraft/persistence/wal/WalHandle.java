@@ -40,8 +40,8 @@ public final class WalHandle {
   private volatile CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.done());
 
   /**
-   * @param afterPause runs the next attempt to open the store after a pause. The attempt blocks its
-   *     thread
+   * @param afterPause waits for a while, and then runs the next attempt to open the store. The
+   *     attempt blocks its thread
    */
   public WalHandle(Opening opening, Executor afterPause) {
     this.opening = opening;

@@ -31,18 +31,19 @@ import scala.util.control.NonFatal;
 /**
  * The journal plug-in {@code pekko-raft.persistence.journal}.
  *
- * <p>A write is acknowledged when it is durable. The whole request fails if an event's sequence
- * number is not above the highest one of its persistence id, because that indicates a second
- * writer. Pekko then stops the actor. A serialization failure rejects only the affected atomic
- * write.
+ * <p>A write is acknowledged when it is durable. Each event's sequence number must be above the
+ * highest stored one of its persistence id. Otherwise there is probably a second writer, and the
+ * whole request fails. Pekko then stops the actor. A serialization failure rejects only the
+ * affected atomic write.
  *
  * <p>After damage or a failed flush, or if the store cannot be opened, requests fail until the
  * actor system restarts or {@link WalStores#reopen} is called. Events that were durable before a
- * storage error can still be replayed. During a transient error, such as a full disk, a recovering
- * actor waits until the error has passed.
+ * storage error can still be replayed. If a transient error, such as a full disk, keeps the store
+ * from opening, a recovering actor waits instead of failing.
  *
  * <p>The queue of serialized events is bounded in bytes. When it is full, further requests wait
- * without being serialized. Each actor has at most one such request.
+ * without being serialized. Their number is bounded too, because each actor has at most one waiting
+ * request.
  */
 public final class WalJournal extends AsyncWriteJournal {
   private final EventSerialization serialization;
@@ -95,7 +96,7 @@ public final class WalJournal extends AsyncWriteJournal {
       return;
     }
     if (prepared.isEmpty()) {
-      // The request contains only deferred handlers.
+      // The request contains no events, only messages from the actor's defer calls.
       inTurn(() -> reply.written(List.of()));
     } else {
       write(CollectionConverters.asJava(prepared), reply);
@@ -104,8 +105,9 @@ public final class WalJournal extends AsyncWriteJournal {
 
   /**
    * Sends a reply that needs no disk write, but only after all replies to earlier requests. A
-   * persistent actor matches replies by their order, and sends its next request as soon as the
-   * first reply arrives.
+   * persistent actor matches replies to requests by their order. It sends its next request as soon
+   * as it gets the first of the reply messages for a request, so an immediate reply could overtake
+   * the remaining ones.
    */
   private void inTurn(Runnable answer) {
     try {
@@ -203,10 +205,11 @@ public final class WalJournal extends AsyncWriteJournal {
     return promise.future();
   }
 
+  /** Each actor's recovery begins with this call, so the actor waits here until the store opens. */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
     Promise<Long> promise = Futures.promise();
-    handle.afterWaitForRoom(() -> readHighest(persistenceId, promise)); // each recovery begins here
+    handle.afterWaitForRoom(() -> readHighest(persistenceId, promise));
     return promise.future();
   }
 

@@ -100,8 +100,8 @@ public final class WalStores implements Extension {
   /**
    * Makes a damaged write-ahead log usable again. The log is reopened, and then rejects only the
    * persistence ids that have lost events. If the log is too damaged to open, its files are set
-   * aside under other names and an empty log replaces it. The new log assumes that every id that it
-   * does not know has lost events. A healthy log is left unchanged. Blocks.
+   * aside under other names and an empty log replaces it. The new log treats every persistence id
+   * that it does not know as having lost events. A healthy log is left unchanged. Blocks.
    *
    * @param journal the configuration path of a journal plug-in. A plug-in that is not a {@link
    *     WalJournal} is ignored
@@ -143,8 +143,8 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Returns the free space that a journal may still use: 0 if its log has failed, and {@link
-   * Long#MAX_VALUE} if the plug-in is not a {@link WalJournal}.
+   * Returns the free space that a journal may still use: 0 if its log is not open or the space
+   * cannot be measured, and {@link Long#MAX_VALUE} if the plug-in is not a {@link WalJournal}.
    */
   public static long freeBytes(org.apache.pekko.actor.ActorSystem system, Config journal) {
     if (!isWal(journal)) {
@@ -296,8 +296,8 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Periodically logs how far the store has been opened, because all persistent actors are waiting
-   * for it.
+   * Periodically logs the progress of opening the store, because all persistent actors have to wait
+   * until it is open.
    */
   private Cancellable report(Path directory, OpeningProgress progress, Executor background) {
     long began = System.nanoTime();

@@ -86,8 +86,8 @@ public final class BatchBuilder {
   }
 
   /**
-   * Fills in the header and padding for the given position, and returns the resulting end of the
-   * log.
+   * Fills in the header and padding of the batch, which is to be written at the given segment and
+   * offset. Returns where the log ends once the batch is written.
    */
   public LogEnd finish(
       int kind, long storeTag, long segment, SectorStamps stamps, int offset, LogEnd previous)

@@ -5,14 +5,15 @@ import java.util.Arrays;
 /**
  * The header of a batch, which is a group of records that are flushed together ({@code
  * docs/format.md}, "Batch"). The header records its own position, so a stale or misplaced header is
- * detected. It also records the previous durable end of the log, so a valid header proves that all
- * earlier batches were durable.
+ * detected. It also records how far the log was durable before this batch. A batch is written only
+ * after the previous one is flushed, so a valid header proves that all earlier batches were
+ * durable.
  *
  * @param length the size of the whole batch, a multiple of {@link #SECTOR}
  * @param zeroSectors the number of all-zero sectors in the batch, not counting its first sector
  * @param stampedSectors the number of non-zero sectors whose new content happens to match their
- *     stamp, capped at {@link #MAX_STAMPED_SECTORS}. A stamp is the checksum of a sector's old
- *     content in a recycled segment (see {@link SectorStamps})
+ *     stamp, capped at {@link #MAX_STAMPED_SECTORS}. If a segment reuses an old file, a sector's
+ *     stamp is the checksum of its old content (see {@link SectorStamps})
  */
 public record BatchHeader(
     int kind,
@@ -36,8 +37,8 @@ public record BatchHeader(
   public static final int SEAL = 3;
 
   /**
-   * The first batch of each segment. It lists the segments that are still in use, and the sequence
-   * numbers of each persistence id.
+   * The first batch of each segment. It lists the segments that are still in use. For each
+   * persistence id, it also lists the highest written and the highest deleted sequence number.
    */
   public static final int OPENING = 4;
 
@@ -46,8 +47,8 @@ public record BatchHeader(
   public static final int VERSION = 3;
 
   /**
-   * The version of every batch that does not need the newest format. Older builds can read this
-   * version.
+   * The format version of every batch that has no tagged events. Only tags need {@link #VERSION},
+   * which older releases cannot read.
    */
   static final int DEFAULT_VERSION = 2;
 
@@ -62,7 +63,7 @@ public record BatchHeader(
 
   public static final byte BATCH_END = (byte) 0xA5;
 
-  /** The cap for the count of stamped sectors. */
+  /** The largest value of {@code stampedSectors}, which is stored in two bytes. */
   public static final int MAX_STAMPED_SECTORS = 0xFFFF;
 
   private static final int CRC_AT = 72;

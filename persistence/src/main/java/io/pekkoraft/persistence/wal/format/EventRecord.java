@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param manifest Pekko's event manifest, not the serializer's
  * @param tags the tags as encoded by {@link Tags}; empty if there are none
  */
-@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+@SuppressWarnings("ArrayRecordComponent") // the arrays are never compared
 public record EventRecord(
     String persistenceId,
     byte[] id,

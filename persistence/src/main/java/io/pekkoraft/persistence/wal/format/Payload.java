@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.pekkoraft.layout.Pieces;
 
 /** An object that Pekko's serialization has encoded. */
-@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+@SuppressWarnings("ArrayRecordComponent") // the array is never compared
 public record Payload(int serializerId, byte[] manifest, Pieces content) {
 
   public static Payload of(int serializerId, String manifest, byte[] bytes) {

@@ -21,8 +21,9 @@ public final class RecordFormat {
   public static final int DELETION = 3;
 
   /**
-   * Holds a persistence id's highest sequence number and its highest deleted one. Both are written
-   * again at the start of each segment.
+   * Holds a persistence id's highest sequence number, and the sequence number up to which its
+   * events are deleted. Each segment starts with such records, so that these numbers survive the
+   * deletion of older segments.
    */
   public static final int CATALOGUE = 4;
 
@@ -37,7 +38,7 @@ public final class RecordFormat {
 
   /**
    * Says that a persistence id may have lost events. The record has two fields for a range of
-   * sequence numbers, but they are obsolete and always span all events.
+   * sequence numbers, but they are obsolete: the range always covers all events.
    */
   public static final int LOST = 7;
 

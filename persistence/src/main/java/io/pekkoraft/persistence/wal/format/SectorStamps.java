@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Distinguishes the unwritten sectors of a segment from the written ones. In a new segment,
- * unwritten sectors are zeros. A recycled segment still contains old data, so a table after its
- * header has a checksum of each old sector. That checksum is called the sector's <em>stamp</em>
- * ({@code docs/format.md}, "Stamps"). A sector looks unwritten if it is all zeros or matches its
- * stamp. Written sectors can look unwritten by coincidence, so each batch header records how many
- * of the batch's sectors look unwritten.
+ * unwritten sectors are zeros. A recycled segment reuses the file of an old segment, and still
+ * contains the old data. So a table after its header has a checksum of each old sector. That
+ * checksum is called the sector's <em>stamp</em> ({@code docs/format.md}, "Stamps"). A sector looks
+ * unwritten if it is all zeros or matches its stamp. Written sectors can look unwritten by
+ * coincidence, so each batch header records how many of the batch's sectors look unwritten.
  *
  * <p>The table is loaded lazily. Not thread-safe.
  */
@@ -255,10 +255,11 @@ public final class SectorStamps {
   }
 
   /**
-   * Returns the checksum of a batch's body. Recycled segments use CRC-32 instead of CRC-32C,
-   * because a lost write leaves old application data in such a segment. Equally long blocks that
-   * each end with their own CRC-32C all have the same overall CRC-32C. If the application stores
-   * such blocks, CRC-32C could not tell the old content from the new.
+   * Returns the checksum of a batch's body. Recycled segments use CRC-32 instead of CRC-32C. In
+   * such a segment, a lost write leaves old application data in place, and the checksum has to
+   * detect that. CRC-32C might not: an application may store blocks that end with their own
+   * CRC-32C, and replacing such a block by another of the same length does not change the CRC-32C
+   * of the body.
    */
   public int bodyChecksum(byte[] bytes, int from, int length) {
     if (!recycled) {

@@ -23,8 +23,8 @@ public final class SegmentFormat {
   public static final int MIN_SEGMENT_SIZE = 16 << 10;
 
   /**
-   * The largest configurable size. It is low enough that offsets still fit into 31 bits when a
-   * large batch makes a segment longer than its configured size.
+   * The largest segment size that can be configured. A large batch can make a segment longer than
+   * its configured size. This limit is low enough that offsets still fit into 31 bits in that case.
    */
   public static final int MAX_SEGMENT_SIZE = 1 << 30;
 

@@ -11,8 +11,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location of every live (not deleted) event, and the live bytes of each segment. The writer
- * updates the index while replays read it, so all methods are synchronized and do no I/O.
+ * The location of every live (not deleted) event, and the total size of the live events in each
+ * segment. The writer updates the index while replays read it, so all methods are synchronized and
+ * do no I/O.
  */
 public final class WalIndex {
   private final Map<String, EventLocations> ids = new HashMap<>();
@@ -102,13 +103,16 @@ public final class WalIndex {
 
   /**
    * Clears the set of ids that may have lost events. Call this before reading a segment's first
-   * batch, which lists all of them again.
+   * batch, because that batch holds the complete, current set.
    */
   public synchronized void forgetLost() {
     lost.clear();
   }
 
-  /** Records that an id was never used, so that it stays writable after damage to the log. */
+  /**
+   * Records that an id was never used. It then stays writable even if damage has made the log treat
+   * all unknown ids as lost.
+   */
   public synchronized void neverUsed(String persistenceId) {
     lost.remove(persistenceId);
     if (!persistenceId.isEmpty()) {

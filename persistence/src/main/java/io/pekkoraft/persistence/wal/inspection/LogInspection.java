@@ -94,7 +94,7 @@ public final class LogInspection {
    * One record. The components from {@code serializerId} on are set only for events. Tags are
    * sorted.
    */
-  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  @SuppressWarnings("ArrayRecordComponent") // the array is never compared
   public record Entry(
       String file,
       long offset,
@@ -173,7 +173,7 @@ public final class LogInspection {
   /**
    * Like {@link #salvage(WalDamagedException)}, but also works if the store file, which holds the
    * log's id, is lost or damaged. The id is then taken from the segments. A node never opens such a
-   * log, but a group can be recovered from it.
+   * log, but an operator can still use its events to recover a Raft group.
    *
    * @throws WalException if nothing is readable
    */

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OfflineLog implements AutoCloseable {
   /**
-   * The default of {@code segment-size}. Segments that a node adds later have the size that is
-   * configured on that node.
+   * The size of the segments that this class writes, which is the default of the setting {@code
+   * segment-size}. Segments that a node adds later have the size that is configured on that node.
    */
   public static final int SEGMENT_SIZE = 64 << 20;
 

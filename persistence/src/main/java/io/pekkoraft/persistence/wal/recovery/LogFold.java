@@ -55,9 +55,9 @@ public final class LogFold {
    * Begins a batch. The caller applies the batch's records afterwards.
    *
    * @param whole whether the body is intact. An intact opening batch lists all ids that may have
-   *     lost events, and its list replaces the set collected so far. That set may be out of date,
-   *     because the record that removed an id from it may have been in a segment that is now
-   *     deleted
+   *     lost events, and its list replaces the set collected so far. The collected set may have too
+   *     many ids, because the record that declared an id usable again may have been in a segment
+   *     that has since been deleted
    */
   public void begin(BatchHeader batch, boolean whole) {
     if (batch.kind() == BatchHeader.OPENING) {

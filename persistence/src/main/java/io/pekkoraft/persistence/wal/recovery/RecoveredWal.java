@@ -13,8 +13,7 @@ import java.util.UUID;
  * @param offset the offset of the next batch in that segment
  * @param marked whether the last batch is a mark ({@code BatchHeader.MARK}). A mark is an empty
  *     batch which proves that all data batches before it were durable
- * @param damaged the damaged segments. Their events have to be copied to a new segment, unless they
- *     have been deleted
+ * @param damaged the damaged segments. Their undeleted events have to be copied to a new segment
  * @param missing the segments that are still part of the log, but whose files are missing
  * @param fresh whether {@code segment} has yet to be created
  */

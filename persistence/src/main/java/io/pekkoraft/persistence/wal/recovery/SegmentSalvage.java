@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lenient policy for a {@link SegmentScanner}: it records damage and continues. If a batch's
- * body is damaged, its intact records are kept. A batch header is <em>usable</em> if it is intact,
- * consistent, and at the position that it states.
+ * body is damaged, its intact records are kept. A batch header is <em>usable</em> if it is intact
+ * and consistent, and its recorded position matches its actual position.
  */
 public final class SegmentSalvage implements SegmentScanner.Policy {
   private static final int SECTOR = BatchHeader.SECTOR;
@@ -32,8 +32,8 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
    * @param dirtyEnd the end of any written bytes after those batches; {@code end} if there are none
    * @param endsTorn whether the bytes between {@code end} and {@code dirtyEnd} are a torn
    *     (partially written) batch with a usable header
-   * @param full whether the segment lacks its final {@link BatchHeader#SEAL} batch and has no room
-   *     left for one
+   * @param full whether the segment lacks the {@link BatchHeader#SEAL} batch that should end it,
+   *     and has no room left for that batch
    */
   public record Result(
       List<WalDamagedException> damage,
@@ -94,7 +94,8 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
     }
     boolean body = defect == null || scanner.hasBody(header);
     visitor.batch(header, end, body);
-    // The body's checksum must match too, because records can be intact but misplaced.
+    // Intact records are not enough, because they may be in the wrong place or order. So the
+    // checksum of the whole body must match too.
     boolean whole = visitRecords(header, defect != null) == header.records() && body;
     if (defect != null || !whole) {
       damaged(header.offset(), defect == null ? "a record is not as written" : defect);

@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Scans the batches of one segment. A {@link Policy} handles defects: {@link SegmentVerifier} stops
  * at the first damage, and {@link SegmentSalvage} continues.
  *
- * <p>Two invariants distinguish a torn write from damage. First, a batch is written only after its
- * predecessor is durable, so a valid header proves that all earlier batches were durable. Second, a
- * sector that was never written can be detected. The header states how many sectors of the batch
- * look unwritten by coincidence ({@link SectorStamps}), so any further such sector is really
- * missing. Also, the last byte of a batch is never zero.
+ * <p>Two invariants distinguish a torn (partially written) batch from damage. First, a batch is
+ * written only after its predecessor is durable, so a valid header proves that all earlier batches
+ * were durable. Second, a sector that was never written can be detected. Such a sector holds zeros,
+ * or old content that {@link SectorStamps} recognizes. A written sector can look the same by
+ * coincidence, so the header states how many of the batch's sectors do. If more sectors look
+ * unwritten, the batch is torn. It is also torn if its last byte is zero, because a complete batch
+ * ends with a non-zero byte.
  *
  * <p>Any method may move the read window, so an index into {@link #bytes} is valid only until the
  * next call.
@@ -44,8 +46,8 @@ public final class SegmentScanner {
   /** Receives the scanner's findings in file order, and decides where the scan continues. */
   interface Policy {
     /**
-     * Called for each usable header. A header is <em>usable</em> if it is intact, consistent, and
-     * at the position that it states.
+     * Called for each usable header. A header is <em>usable</em> if it is intact and consistent,
+     * and its recorded position matches its actual position.
      *
      * @param end the end of the log after this batch
      * @param defect a description of the problem with the body or padding, or null
@@ -240,8 +242,9 @@ public final class SegmentScanner {
   }
 
   /**
-   * Returns the offset of the next intact header that is at the position that it states, or {@link
-   * #NONE}. Even if such a header is inconsistent, it proves that all earlier batches were durable.
+   * Returns the offset of the next intact header whose recorded position matches its actual
+   * position, or {@link #NONE}. Even if such a header is inconsistent, it proves that all earlier
+   * batches were durable.
    */
   int nextHeader(int from) throws IOException {
     for (int offset = from; offset + SECTOR <= size; offset += SECTOR) {

@@ -16,7 +16,10 @@ public final class SegmentVerifier implements SegmentScanner.Policy {
   private final SegmentScanner scanner;
   private final BatchVisitor visitor;
 
-  /** The end of the last intact batch. Initially null if the previous segment was deleted. */
+  /**
+   * The end of the last intact batch. It starts as the end of the previous segment, or as null if
+   * that segment was deleted.
+   */
   private @Nullable LogEnd end;
 
   private int dirtyEnd;

@@ -14,7 +14,9 @@ import java.util.stream.Collectors;
  * files counts as a log that has lost all its events.
  */
 public final class SetAsideFiles {
-  /** Limits the number of old logs, so that repeated damage does not fill the disk. */
+  /**
+   * Limits the number of logs that are set aside, so that repeated damage does not fill the disk.
+   */
   private static final int MAX_LOGS = 3;
 
   private static final Pattern NAME = Pattern.compile(".+\\.set-aside-([1-9][0-9]{0,5})");
@@ -51,7 +53,8 @@ public final class SetAsideFiles {
     }
     String suffix =
         ".set-aside-" + (1 + before.stream().mapToInt(Integer::intValue).max().orElse(0));
-    // Rename the store file first, so that a partially renamed log cannot be opened.
+    // A log cannot be opened without its store file. Rename that file first, so that a partially
+    // renamed log is never opened.
     if (files.contains(SegmentFormat.STORE_FILE)) {
       storage.rename(SegmentFormat.STORE_FILE, SegmentFormat.STORE_FILE + suffix);
     }

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and verifies the whole log when it is opened. Only after successful verification does it
- * zero a torn last batch and delete leftover files. If the log is damaged, {@link WalSalvage}
- * determines which ids have lost events.
+ * Reads and verifies the whole log when it is opened. If the verification succeeds, this class
+ * overwrites a torn (partially written) last batch with zeros, and deletes leftover files. If the
+ * log is damaged, {@link WalSalvage} determines which persistence ids have lost events.
  */
 public final class WalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
@@ -53,8 +53,8 @@ public final class WalRecovery {
   }
 
   /**
-   * Recovers the log for a store, and salvages it if it is damaged. Returns null if there is no log
-   * yet.
+   * Recovers the log so that a node can use it. If the log is damaged, its intact parts are
+   * salvaged. Returns null if there is no log yet.
    */
   public static @Nullable RecoveredWal recoverOrSalvage(Storage storage, OpeningProgress progress)
       throws IOException {

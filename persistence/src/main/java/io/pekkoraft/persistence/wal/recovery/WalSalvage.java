@@ -48,7 +48,8 @@ public final class WalSalvage {
 
   /**
    * The ends of the segments that have a successor but lack their final {@link BatchHeader#SEAL}
-   * batch. The header of the next batch shows whether data is missing at such an end.
+   * batch. The header of the next batch records where its predecessor ended, and so shows whether
+   * data is missing at such an end.
    */
   private final List<Place> unsealed = new ArrayList<>();
 
@@ -247,7 +248,8 @@ public final class WalSalvage {
       boolean known = end.segment() == segment || end.segment() == segment - 1;
       if (known && !end.equals(LogEnd.NONE) && !header.previous().equals(end)) {
         if (header.previous().batchNumber() <= end.batchNumber()) {
-          // The batches come from two diverged copies of the log, and either could be current.
+          // This batch conflicts with an earlier one, so the files come from two copies of the log
+          // that have diverged. Either copy could be the current one, so nothing can be salvaged.
           throw cause;
         }
         gap();
@@ -303,8 +305,9 @@ public final class WalSalvage {
 
   private void cleanUp(List<String> files, long tail, SegmentSalvage.Result last)
       throws IOException {
-    // Zero a torn last batch even if writing continues in a new segment. Otherwise the next
-    // recovery would find batches after it, and would take it for damage.
+    // Overwrite a torn (partially written) last batch with zeros, even if writing continues in a
+    // new segment. Otherwise the next recovery would find batches after it, and would take it for
+    // damage.
     boolean cutOff = last.endsTorn() || !damaged.contains(tail);
     if (cutOff && last.dirtyEnd() > last.end()) {
       WalRecovery.wipe(storage, tail, last.end(), last.dirtyEnd());

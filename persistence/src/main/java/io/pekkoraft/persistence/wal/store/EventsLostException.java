@@ -4,8 +4,9 @@ import io.pekkoraft.persistence.wal.format.WalException;
 
 /**
  * Thrown if damage to the log may have destroyed acknowledged events of this persistence id. Other
- * ids stay usable. The events include a member's own term and vote, which no other node can
- * restore. The member therefore has to rejoin as a new member, with a new persistence id.
+ * ids stay usable. If the id belongs to a Raft member, the lost events may include the member's
+ * term and vote, which no other node can restore. The member therefore has to rejoin as a new
+ * member, with a new persistence id.
  */
 public final class EventsLostException extends WalException {
   private static final long serialVersionUID = 1L;

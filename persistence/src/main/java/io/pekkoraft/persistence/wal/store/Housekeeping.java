@@ -53,7 +53,10 @@ final class Housekeeping {
   /** The source segment of the running copy. */
   private long copied;
 
-  /** The segment in which a copy failed on a full disk. Copying resumes in the next segment. */
+  /**
+   * The segment that the log was writing to when a copy failed on a full disk. Copying resumes when
+   * the log moves on to the next segment.
+   */
   private long fullSegment;
 
   private boolean closed;
@@ -96,7 +99,10 @@ final class Housekeeping {
     }
   }
 
-  /** Completes a drop. If the disk was full, the next attempt is delayed. */
+  /**
+   * Called when an attempt to drop a segment has ended. If the disk was full, the next attempt is
+   * delayed.
+   */
   private void dropped(@Nullable Throwable failure) {
     if (failure instanceof WalFullException) {
       Runnable again = () -> dropping = false;
@@ -199,7 +205,8 @@ final class Housekeeping {
 
   /**
    * Deletes or recycles the file of a dropped segment that has no readers. Thread-safe. Deletions
-   * are scheduled one at a time, so that preparing the next segment does not wait for all of them.
+   * are scheduled one at a time, so that the background task that prepares the next segment's file
+   * does not have to wait for all of them.
    */
   void deleteSegment(long segment) {
     unread.add(segment);

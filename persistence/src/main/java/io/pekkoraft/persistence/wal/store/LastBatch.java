@@ -10,10 +10,10 @@ import java.io.IOException;
 /**
  * Makes the last batch durable after recovery.
  *
- * <p>That batch may exist only in the page cache, because the previous process was killed before
- * its flush or the flush failed. After a failed flush the operating system marks the pages as
- * clean, so the batch has to be rewritten, not just flushed again. All earlier batches were durable
- * before the last one was written.
+ * <p>That batch may exist only in the page cache, if the previous process was killed before it
+ * flushed the batch, or if the flush failed. After a failed flush the operating system marks the
+ * pages as clean, so the batch has to be rewritten, not just flushed again. All earlier batches
+ * were durable before the last one was written.
  */
 final class LastBatch {
   private static final int SECTOR = BatchHeader.SECTOR;
