@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The rules that a test has set for kinds of messages. They apply in addition to the faults of the
- * links.
+ * The rules with which a test drops, duplicates or delays selected messages. They apply in addition
+ * to the faults of the network links.
  */
 public final class MessageRules {
 

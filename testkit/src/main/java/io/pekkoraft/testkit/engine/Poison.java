@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that make state machines throw. A command fails either on all members, which
- * simulates a bug, or on one member, which simulates a faulty machine.
+ * Lists the poisoned commands, which make state machines throw. A command fails either on all
+ * members, which simulates a bug, or on one member, which simulates a faulty machine.
  */
 public final class Poison {
   private final Map<Long, @Nullable SimulatedMember> operations = new HashMap<>();

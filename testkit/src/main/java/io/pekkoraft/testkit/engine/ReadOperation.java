@@ -48,7 +48,10 @@ public final class ReadOperation implements ClientRequest {
     return outcome;
   }
 
-  /** Times the read out. In production, the request queue does this independently of the member. */
+  /**
+   * Times the read out. In production, the request queue enforces this deadline even if the member
+   * does not respond.
+   */
   void deadline(Duration after) {
     complete(new Outcome.TimedOut(after));
   }

@@ -3,8 +3,8 @@ package io.pekkoraft.testkit.engine;
 import java.util.random.RandomGenerator;
 
 /**
- * A machine's monotonic clock, with an arbitrary origin and a rate that may drift. It outlives the
- * process.
+ * A machine's monotonic clock, with an arbitrary origin and a rate that may drift. It keeps running
+ * when the process on that machine ends.
  */
 public final class SimulatedClock {
   private long originNanos;
@@ -34,7 +34,7 @@ public final class SimulatedClock {
   }
 
   /**
-   * Returns a factor between -1 and 1. One value in three is close to a limit, because extreme
+   * Returns a factor between -1 and 1. One value in three is close to -1 or 1, because extreme
    * drift is the hardest case for leases.
    */
   private static double driftFactor(RandomGenerator random) {

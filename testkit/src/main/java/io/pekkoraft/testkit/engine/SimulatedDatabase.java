@@ -18,7 +18,9 @@ public final class SimulatedDatabase {
   private final Deque<Committed> newestFirst = new ArrayDeque<>();
   private boolean older;
 
-  /** Returns whether the database has lost commits and has not committed anything since then. */
+  /**
+   * Returns whether {@link #lose} has discarded commits, and nothing has been committed since then.
+   */
   boolean isOlder() {
     return older;
   }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member's durable data, which is exactly the data that would survive a crash now. This class
  * keeps the written batches, and computes the hard state and the log from them. It does not use the
- * member's recovery code for that, so its results can be compared with the state that the member
- * recovers.
+ * member's recovery code for that, so its results are an independent check of the state that the
+ * member recovers.
  */
 public final class SimulatedDisk {
   private final Founded founded;
@@ -143,9 +143,9 @@ public final class SimulatedDisk {
 
   /**
    * Stores a snapshot's descriptor. Recovery then starts from that snapshot and skips the batches
-   * that the snapshot covers. It never skips the newest batch.
+   * that the snapshot covers. Recovery never skips the newest batch.
    *
-   * @return false if the stored snapshot is at least as new
+   * @return false, without a change, if the disk already has a snapshot that is at least as new
    */
   public boolean keep(SnapshotDescriptor snapshot) {
     if (descriptor != null && descriptor.index() >= snapshot.index()) {
@@ -159,8 +159,8 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Deletes the batches that the snapshot covers and that end before {@code firstIndex}. It does
-   * not delete the entries that {@code kept} reserves so that absent members can catch up.
+   * Deletes the batches that the snapshot covers and that end before {@code firstIndex}. It spares
+   * the entries that {@code kept} reserves for absent members, which need them to catch up.
    */
   void dropReplacedBatches(long firstIndex, KeptLog kept) {
     int dropped = 0;
@@ -189,8 +189,8 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Returns the entries from an index on, or none if they were deleted. The first two entries may
-   * exceed the size limit.
+   * Returns the entries from an index on, or none if they were deleted. The first two entries are
+   * returned even if they exceed {@code maxBytes}.
    */
   public List<LogEntry> readLog(long firstIndex, long maxBytes) {
     List<LogEntry> read = new ArrayList<>();
@@ -259,7 +259,7 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Appends a part if it directly follows the bytes received so far.
+   * Appends a part of an incoming snapshot if the part directly follows the bytes received so far.
    *
    * @return the number of bytes received so far
    */
@@ -286,7 +286,10 @@ public final class SimulatedDisk {
         && receiving.position().equals(snapshot.position());
   }
 
-  /** Stores a received snapshot. Returns its file name, or null if it is incomplete or corrupt. */
+  /**
+   * Stores a received snapshot. Returns its file name, or null if the snapshot is incomplete or
+   * corrupt.
+   */
   @Nullable String receivedFile(SnapshotDescriptor snapshot) {
     if (receivedLength < snapshot.length() || !isReceiving(snapshot)) {
       return null;
@@ -307,7 +310,7 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Breaks the chain of hashes at the last entry.
+   * Corrupts the last entry, so that its link to the previous entry's hash no longer matches.
    *
    * @return false if no batch holds an entry
    */

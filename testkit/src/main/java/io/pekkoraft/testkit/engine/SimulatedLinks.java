@@ -23,9 +23,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated network, with one link for each ordered pair of machines. A message is lost, held,
- * or delivered after a delay, possibly duplicated or reordered. A message that exceeds Artery's
- * frame size is always lost.
+ * The simulated network, with one link for each ordered pair of machines. A message is lost, held
+ * back by the test, or delivered after a delay. Delivered messages may be duplicated or reordered.
+ * A message that exceeds Artery's frame size is always lost.
  */
 public final class SimulatedLinks {
   private static final int RECENT = 32;

@@ -31,8 +31,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member on its simulated machine. The disk and the clock survive a crash. The process, which
- * runs the production role and the state machine, does not survive it.
+ * A member on its simulated machine. The disk and the clock survive a crash. A crash ends the
+ * process, which runs the production {@link Role} and the state machine.
  */
 public final class SimulatedMember {
   private final Simulator simulation;
@@ -195,7 +195,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** Returns whether only {@code other} can supply the state that this member's database lost. */
+  /** Returns whether this member's database has lost state that only {@code other} can supply. */
   public boolean needsStateOf(SimulatedMember other) {
     return other != this && database.isOlder() && !isHeldWithout(other);
   }
@@ -382,7 +382,10 @@ public final class SimulatedMember {
     return kind() == RaftStatus.Role.LEADER;
   }
 
-  /** Returns {@link Leader#awaitsVersion}, or false in any other role. */
+  /**
+   * Returns whether the member leads a new group, and holds back commands until a newer state
+   * machine version is active. See {@link Leader#awaitsVersion}.
+   */
   public boolean awaitsVersion() {
     return role instanceof Leader leader && leader.awaitsVersion();
   }
@@ -426,7 +429,7 @@ public final class SimulatedMember {
 
   /**
    * A process raises an alarm if a leader's election timeout differs from its own. This method
-   * returns the timeouts that this process has reported, by leader.
+   * returns the election timeout of each leader about which this process has raised that alarm.
    */
   public Map<NodeId, Long> reportedTimeouts() {
     Subsystems present = runtime;

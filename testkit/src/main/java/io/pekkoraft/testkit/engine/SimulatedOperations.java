@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that clients and operators send to the members of a {@link Simulator}. Each one ends
- * by its deadline, whatever the member does.
+ * The requests that clients and operators send to the members of a {@link Simulator}. Each request
+ * gets an outcome by its deadline, even if the member never answers.
  */
 public final class SimulatedOperations {
   private final Simulator simulation;
@@ -31,14 +31,17 @@ public final class SimulatedOperations {
     this.simulation = simulation;
   }
 
-  /** Proposes a generated command of the given size, at least 8 bytes, through a member. */
+  /**
+   * Proposes a generated command through a member. The size in {@code bytes} includes the 8-byte
+   * number with which every command begins.
+   */
   public Operation propose(SimulatedMember node, int bytes, Duration timeout) {
     byte[] rest =
         simulation.workload().anyCommand(simulation.random(), Math.max(0, bytes - Long.BYTES));
     return propose(node, rest, 0, timeout, outcome -> {});
   }
 
-  /** Returns the next command number. */
+  /** Returns the next unused command number, which identifies a command in the run. */
   public long newOperation() {
     return nextOperation++;
   }
@@ -101,7 +104,7 @@ public final class SimulatedOperations {
     return operation;
   }
 
-  /** Requests, through one member, that all members skip a committed command. */
+  /** Sends one member an operator's request that all members skip a committed command. */
   public SkipOperation skip(SimulatedMember node, SkippedEntry skip, Duration timeout) {
     SkipOperation operation = new SkipOperation(skip);
     simulation.noteWorld("an operator asks " + node.id() + " for " + skip);

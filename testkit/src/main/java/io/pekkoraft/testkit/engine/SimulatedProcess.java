@@ -56,7 +56,7 @@ public final class SimulatedProcess implements NodePorts {
     this.machine = new SimulatedStateMachine(simulation, node, this);
 
     boolean isCopy =
-        simulation.network().copies().isCopy(node); // a copy is not at the member's address
+        simulation.network().copies().isCopy(node); // a duplicate process has another address
     this.transport =
         simulation.options().usesTransport() && !isCopy
             ? new SimulatedTransport(simulation, node, this)
@@ -93,7 +93,7 @@ public final class SimulatedProcess implements NodePorts {
     return machine.state();
   }
 
-  /** Queues a request. The member takes all queued requests together, as in production. */
+  /** Queues a request. The member takes all queued requests as one batch, as in production. */
   public void propose(ClientRequest request) {
     proposed.add(request);
     if (proposed.size() == 1) {

@@ -184,7 +184,7 @@ final class SimulatedStateMachine {
     }
   }
 
-  /** Stops the member, and then ends the run unless the test expects the failure. */
+  /** Stops the member. If the test does not expect the failure, this method also ends the run. */
   private void failed(long index, StateMachineFailure failure) {
     node.deliver(new NodeCommand.StateMachineFailed(index, failure.origin()));
     if (!invariants.mayFail(node)) {
@@ -291,7 +291,10 @@ final class SimulatedStateMachine {
     }
   }
 
-  /** Adapts the member's state to the applier, and reports the calls to the invariants. */
+  /**
+   * Lets the {@link Applier} call the member's {@link SimulatedState}, and tells the invariant
+   * checks about those calls.
+   */
   private final class Machine implements MachineAdapter {
 
     private @Nullable LogEntry called;

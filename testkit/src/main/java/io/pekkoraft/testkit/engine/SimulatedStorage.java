@@ -69,8 +69,8 @@ public final class SimulatedStorage {
   }
 
   /**
-   * Drops from memory those recovered commands that the {@link UnloadRule} selects, as recovery
-   * does in production.
+   * Returns the recovered log without the command payloads that the {@link UnloadRule} leaves on
+   * disk to save memory. Recovery does the same in production.
    */
   private RecoveredLog unloaded(RecoveredLog log) {
     UnloadRule.Start start = new UnloadRule(simulation.settings().retainedLogBytes()).start();

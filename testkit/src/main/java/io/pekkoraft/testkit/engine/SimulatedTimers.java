@@ -46,7 +46,10 @@ public final class SimulatedTimers {
     timers.remove(timer);
   }
 
-  /** Replaces a timer's event after a pause has deferred it. */
+  /**
+   * Replaces a timer's event with the rescheduled event {@code now}, after a pause of the process
+   * has deferred the original.
+   */
   void waited(Timeout timer, EventQueue.Event earlier, EventQueue.Event now) {
     if (isArmed(earlier, timer)) {
       timers.put(timer, now);
@@ -61,8 +64,8 @@ public final class SimulatedTimers {
 
   /**
    * Fires the election timer now, even if the member has just heard from a leader. To make the
-   * leader's last message seem old, the member's clock is put ahead. It is put back as soon as the
-   * role changes, so the election itself uses the correct time.
+   * leader's last message seem old, the member's clock is put ahead. The clock is put back as soon
+   * as the role changes, so the election itself uses the correct time.
    */
   public void fireElectionTimer() {
     if (!timers.containsKey(Timeout.ELECTION)) {

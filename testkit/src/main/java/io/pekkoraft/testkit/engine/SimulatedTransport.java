@@ -18,10 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The production transport of one {@link SimulatedProcess}, on the simulated network. This class
- * does not use the run's random generator.
+ * derives its random choices from the boot id, so it consumes no numbers from the run's random
+ * generator.
  */
 public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surroundings {
-  /** This limit is low, so that a slow link sometimes drops messages. */
+  /**
+   * The limit on the bytes queued for a peer. It is low, so that a slow link sometimes drops
+   * messages.
+   */
   private static final long MAX_WAITING_BYTES = 20_000;
 
   private static final int MOST_KNOWN = 100;
@@ -196,8 +200,9 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   }
 
   /**
-   * Notifies the member only if its group may sleep when idle. Otherwise the member does not need
-   * the notification, and the extra event would change the runs that known seeds produce.
+   * Tells the member that contact with a peer was made or lost, but only if its group may sleep
+   * (stop its heartbeats) when idle. Otherwise the member does not need the notification, and the
+   * extra event would change the runs that known seeds produce.
    */
   @Override
   public void contactChanged(String name) {

@@ -35,7 +35,10 @@ public interface SimulationListener {
   /** A copy of a message arrives at a machine whose process is down. */
   default void missed(long flight) {}
 
-  /** A message that arrived during a pause is rescheduled under the new id {@code now}. */
+  /**
+   * A message that arrived while its receiver was paused is rescheduled. Its id changes from {@code
+   * flight} to {@code now}.
+   */
   default void waited(long flight, long now) {}
 
   /** A copy of a message is delivered to a member. */
@@ -44,7 +47,10 @@ public interface SimulationListener {
   /** A member is about to handle a local event, such as a timer or a completed write. */
   default void handles(SimulatedMember node, NodeCommand command) {}
 
-  /** An entry is committed for the first time on any member. Calls come in log order. */
+  /**
+   * An entry is committed. This is called once for each entry, when the first member commits it.
+   * Calls come in log order.
+   */
   default void committed(LogEntry entry) {}
 
   default void roleChanged(

@@ -24,9 +24,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a whole group on one thread and on virtual time. The production roles use a simulated
- * network, simulated disks and simulated clocks. The same seed gives exactly the same run, and the
- * {@link Checks} run after every event.
+ * Runs a whole group on one thread and on virtual time. The members run the production code of the
+ * Raft roles, with a simulated network, simulated disks and simulated clocks. The same seed gives
+ * exactly the same run, and the {@link Checks} run after every event.
  */
 public final class Simulator {
   private static final int TRACE_LINES = 120;
@@ -61,7 +61,7 @@ public final class Simulator {
 
   /**
    * @param size the number of members, which are named a, b, c and so on
-   * @param witnesses how many members are witnesses, counted from the end of that list
+   * @param witnesses the number of witnesses. The members whose names come last are the witnesses
    * @param others the number of additional machines that run no member
    * @param drift the largest fraction by which a clock may run fast or slow
    * @param replay the command that repeats this run, for the failure report
@@ -280,7 +280,10 @@ public final class Simulator {
 
   // --- time
 
-  /** Fails the run when it exceeds this number of events. The lowest limit that was set applies. */
+  /**
+   * Fails the run when it exceeds this number of events. After several calls, the lowest limit
+   * applies.
+   */
   public void limitEvents(long max) {
     maxEvents = Math.min(maxEvents, max);
   }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records a run of the protocol simulator for a {@code Picture}, which is a diagram with one
- * timeline (lane) for each member. The simulator delivers one event at a time, so each event is one
- * step of the picture.
+ * timeline (lane) for each member. The simulator delivers one event at a time, so each event
+ * becomes one step of the picture.
  */
 public final class SimulatorRecorder extends RunRecorder implements SimulationListener {
   private final Simulator simulation;

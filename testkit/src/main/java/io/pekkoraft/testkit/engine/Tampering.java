@@ -12,7 +12,7 @@ public final class Tampering {
   private BiFunction<SimulatedMember, Envelope, Envelope> onArrival = (node, envelope) -> envelope;
   private BiFunction<SimulatedMember, NodePorts, NodePorts> ports = (node, own) -> own;
 
-  /** Confirms writes before they are durable. */
+  /** Makes disks confirm writes before the data is durable. */
   public void confirmEarly() {
     confirmsEarly = true;
   }
@@ -21,7 +21,10 @@ public final class Tampering {
     return confirmsEarly;
   }
 
-  /** Changes messages before the member handles them. The invariants see the originals. */
+  /**
+   * Changes messages before the member handles them. The invariant checks still see the original
+   * messages.
+   */
   public void onArrival(BiFunction<SimulatedMember, Envelope, Envelope> change) {
     onArrival = change;
   }

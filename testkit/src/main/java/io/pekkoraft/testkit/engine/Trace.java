@@ -27,7 +27,8 @@ final class Trace {
   private long hash;
 
   /**
-   * @param commands describes the command in a payload, or returns an empty string if there is none
+   * @param commands a function that describes the command in an entry's payload. It returns an
+   *     empty string if the payload has no command
    */
   Trace(int lines, BiFunction<LogEntry.Kind, byte[], String> commands) {
     ring = new Line[lines];

@@ -14,8 +14,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of a process on a simulated network. The network's faults affect a message on a
- * connection as they affect any other message. Control signals, such as opening and closing a
+ * The connections of a process on a simulated network. Messages on these connections suffer the
+ * same network faults as all other messages. Control signals, such as opening and closing a
  * connection, have a fixed delay, so that they consume no random numbers.
  */
 @InternalApi

@@ -46,7 +46,10 @@ public final class Workload {
   private @Nullable Function<RandomGenerator, byte[]> commands;
   private Function<byte[], String> words = BytesText::of;
 
-  /** Makes members also apply the commands to a coordination table, which records the leases. */
+  /**
+   * Adds a coordination table to each member's {@link HashedState}. Commands are then also applied
+   * to that table, which records who holds which lease.
+   */
   public void useTables() {
     states = version -> new HashedState(true, version, ballastBytes);
   }
@@ -70,7 +73,10 @@ public final class Workload {
     return application;
   }
 
-  /** Makes members capture their states, and write snapshots in the background. */
+  /**
+   * Makes each member copy its state in memory, and write the snapshot from that copy in the
+   * background.
+   */
   public void capture() {
     captures = true;
   }

@@ -6,8 +6,8 @@ import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.invariant.Invariants;
 
 /**
- * Checks liveness rule L6: while a follower lacks committed entries, it must keep storing new
- * entries or parts of a snapshot.
+ * Checks liveness rule L6: while a follower lacks committed entries, it must make progress, by
+ * storing either new entries or parts of a snapshot.
  */
 final class CatchingUp {
   private static final int ELECTION_TIMEOUTS = 10;

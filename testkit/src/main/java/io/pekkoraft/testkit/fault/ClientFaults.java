@@ -85,7 +85,7 @@ final class ClientFaults {
     return world.name(member) + ": " + count + " commands";
   }
 
-  /** Requests a leadership transfer, usually from the current leader. */
+  /** Requests a leadership transfer, and usually sends the request to the current leader. */
   static String transfer(World world, SplittableRandom random) {
     int leader = world.leader();
     int from = leader != World.NOBODY && random.nextInt(8) > 0 ? leader : world.any(random);

@@ -10,8 +10,8 @@ import java.util.function.Function;
 
 /**
  * Gives each member a random election timeout and heartbeat interval, and chooses new values at
- * some of its restarts. This simulates a rolling change of the configuration. No timeout exceeds
- * the one in the group's settings.
+ * some of its restarts. This simulates a rolling change of the configuration. No member's election
+ * timeout exceeds the one in the group's settings.
  */
 public final class DifferentSettings implements Function<SimulatedMember, NodeSettings> {
   private static final int SHORTEST = 5;

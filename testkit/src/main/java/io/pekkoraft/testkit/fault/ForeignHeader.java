@@ -55,7 +55,10 @@ public enum ForeignHeader {
       return to(header, header.toIncarnation(), header.toLife() ^ 2);
     }
   },
-  /** A sender that is not a member. Its vote requests are processed rather than dropped. */
+  /**
+   * A sender that is not a member. Members drop most of its messages, but still process its vote
+   * requests.
+   */
   NON_MEMBER {
     @Override
     Header of(Header header, long stranger) {

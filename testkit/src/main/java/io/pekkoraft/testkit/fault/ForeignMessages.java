@@ -90,8 +90,9 @@ final class ForeignMessages {
   }
 
   /**
-   * Delivers messages from a non-member. A vote request is replaced by a pre-vote request, because
-   * members process vote requests from any sender.
+   * Delivers messages from a non-member. Members process vote requests from any sender, so a forged
+   * one could legitimately change their term. This method therefore replaces a vote request with a
+   * pre-vote request.
    */
   static @Nullable String nonMember(World world, SplittableRandom random) {
     return deliver(
@@ -112,9 +113,10 @@ final class ForeignMessages {
   }
 
   /**
-   * Delivers messages with very high terms, in one of two ways. Either the terms exceed the limit,
-   * and would block the group forever if a member accepted them. Or the terms are valid, and the
-   * messages are vote requests from a candidate with an empty log.
+   * Delivers messages with very high terms, in one of two ways. In the first, the terms exceed
+   * {@code TermRule.LIMIT}, and would block the group forever if a member accepted them. In the
+   * second, the terms are valid, and the messages are vote requests from a candidate with an empty
+   * log.
    */
   static @Nullable String termBomb(World world, SplittableRandom random) {
     boolean absurd = random.nextBoolean();

@@ -293,8 +293,9 @@ final class NetworkFaults {
   // --- cuts combined with load
 
   /**
-   * Isolates a leader in a minority and sends it many commands, which it appends but cannot commit.
-   * In half of the cases, the new leader is crashed when the network heals.
+   * Isolates a member, preferably the leader, in a minority and sends it many commands. A leader
+   * appends those commands but cannot commit them. In half of the cases, the new leader is crashed
+   * when the network heals.
    */
   static String strand(World world, SplittableRandom random) {
     int leader = world.victim(random);

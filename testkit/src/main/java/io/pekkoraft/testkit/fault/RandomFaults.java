@@ -39,9 +39,9 @@ public final class RandomFaults {
   }
 
   /**
-   * @param quietNanos the initial time during which faults are chosen but not applied. They are
-   *     still chosen because the clients use the same random generator, and the clients' choices
-   *     must not depend on this time
+   * @param quietNanos the initial time during which faults are chosen but not applied. Choosing
+   *     them consumes numbers from the random generator that the clients also use, so the clients'
+   *     choices are the same for every value of {@code quietNanos}
    */
   public RandomFaults(
       Simulator simulation, SplittableRandom random, SwarmWorld world, long quietNanos) {

@@ -28,12 +28,13 @@ public final class Recovery {
   }
 
   /**
-   * @param stopClients called when new commands have been committed
+   * @param stopClients stops the clients' requests, so that the members can converge. It is called
+   *     as soon as the group has committed a command again
    */
   public void check(Runnable stopClients) {
     long healed = simulation.nowNanos();
-    // A message that a pause has deferred may be a forged one with a higher term. So deliver those
-    // messages first, and only then read the highest term.
+    // Messages may still be waiting for members that were paused, and a forged one among them may
+    // have a higher term. So deliver those messages first, and only then read the highest term.
     simulation.runUntil(healed);
     long termBefore = Math.max(highestTerm(), Invariants.of(simulation).elections().highestTerm());
     long rounds = 4 * roundFactor();

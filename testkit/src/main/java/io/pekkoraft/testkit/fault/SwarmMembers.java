@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes the membership during a random run: operators request new configurations, and members
  * that lost their disks are readmitted. This class also decides which members may lose their disks,
- * so that a majority remains in the current configuration and in every requested one.
+ * so that a majority of the voters keep their data, both in the current configuration and in every
+ * requested one.
  */
 public final class SwarmMembers {
   private static final int MOST_MACHINES = 8;
@@ -49,7 +50,10 @@ public final class SwarmMembers {
     change = true;
   }
 
-  /** Starts to readmit members whose disks are lost or damaged. */
+  /**
+   * From now on, members whose disks are lost or damaged are readmitted, that is, added to the
+   * group again.
+   */
   public void readmit() {
     readmits = true;
     simulation.schedule(OPERATOR_NANOS, this::readmitAgain);
@@ -203,8 +207,8 @@ public final class SwarmMembers {
   // --- operators' requests
 
   /**
-   * Asks the group to change to a random configuration. This method sometimes starts a new process
-   * first, which that configuration may include.
+   * Asks the group to change to a random configuration. Sometimes this method first starts a new
+   * process, so that the configuration can include a new member.
    */
   @Nullable String change(SplittableRandom random) {
     List<SimulatedMember> nodes = simulation.nodes();

@@ -18,9 +18,11 @@ import java.util.function.UnaryOperator;
  *
  * @param drift the maximum clock drift, which in a few runs exceeds the drift bound in the settings
  * @param throughTheCodec whether messages are serialized
- * @param differ whether members have individual timeouts, which change at restarts
+ * @param differ whether each member has its own election timeout and heartbeat interval, which
+ *     change at restarts
  * @param ownTransport whether members use the TCP transport instead of Artery
- * @param random the source of the individual timeouts
+ * @param random the generator from which each member's own values are drawn if {@code differ} is
+ *     true
  */
 public record SwarmSetup(
     NodeSettings settings,

@@ -364,8 +364,9 @@ public sealed class SwarmWorld implements World permits RecordedWorld {
   }
 
   /**
-   * From now on, periodically looks for stopped state machines, and skips the commands that stopped
-   * them. This continues after the faults have ended, because the log may hold more such commands.
+   * From now on, periodically looks for stopped state machines, and asks the group to skip the
+   * poisoned commands that stopped them. The search continues after the faults have ended, because
+   * the log may hold more such commands.
    */
   @Override
   public void skipPoison() {

@@ -93,16 +93,18 @@ public interface World {
   /** Makes writes of snapshots fail, while other writes succeed. */
   void refuseSnapshots(int member, boolean refuse);
 
-  /** Makes reads of outgoing snapshot parts fail. */
+  /** Makes the member fail to read the snapshot parts that it wants to send. */
   void hideSnapshotParts(int member, boolean hide);
 
   /** Flips one bit in each outgoing snapshot part. */
   void flipSnapshotParts(int member, boolean flip);
 
   /**
-   * Crashes the member and corrupts its log, so that it can no longer take part.
+   * Crashes the member and corrupts its log, so that the member can no longer take part in the
+   * group.
    *
-   * @return false if the group cannot afford to lose this member
+   * @return false if the group cannot afford to lose this member, or if the log has no entry to
+   *     corrupt
    */
   boolean damage(int member);
 
@@ -205,8 +207,8 @@ public interface World {
   }
 
   /**
-   * Asks the group to change to a random configuration. This method sometimes starts a new process
-   * first, which that configuration may include.
+   * Asks the group to change to a random configuration. Sometimes this method first starts a new
+   * process, so that the configuration can include a new member.
    *
    * @return a description of the request, or null if none was made
    */
