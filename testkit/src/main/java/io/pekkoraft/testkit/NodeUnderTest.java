@@ -115,8 +115,8 @@ public final class NodeUnderTest {
   }
 
   /**
-   * Starts a new process, which reads the disk. The member may vote at once, without first asking
-   * the other members whether its disk is an outdated copy.
+   * Starts a new process, which reads the disk. The member assumes that the disk is not an outdated
+   * copy, so it may vote without first having other members confirm that.
    */
   public NodeUnderTest recover() {
     if (runtime != null) {
