@@ -171,12 +171,15 @@ public record Page(String title, String invariant, String what, String replay) {
         | (message.unsent ? 8 : 0);
   }
 
-  @SuppressWarnings("EnumOrdinal") // the page's script has the same names in the same order
+  @SuppressWarnings("EnumOrdinal") // the page's script lists the constants in the same order
   private static int place(Enum<?> value) {
     return value.ordinal();
   }
 
-  /** Returns a step's position among the retained steps, or -1 if it was discarded. */
+  /**
+   * Returns a step's position among the steps that the recording still keeps, or -1 if the step was
+   * discarded.
+   */
   private static long place(long step, long firstStep) {
     return step < firstStep ? -1 : step - firstStep;
   }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes compact JSON that is safe inside a {@code script} element. It escapes all characters that
- * a browser could read as a tag, an entity or a line break.
+ * a browser could read as an HTML tag, an HTML entity or a line break.
  */
 final class PictureJson {
   private final StringBuilder out = new StringBuilder(1 << 16);

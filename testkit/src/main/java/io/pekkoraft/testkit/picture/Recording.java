@@ -13,11 +13,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a run. Each participant has a <em>lane</em>. The recording has the steps on each
- * lane, the messages between lanes, and the state of each lane after each step.
+ * The events of a run. Each participant has a <em>lane</em>. A <em>step</em> is one event on a
+ * lane, such as the arrival of a message. The recording has the steps on each lane, the messages
+ * between lanes, and the state of each lane after each step.
  *
- * <p>Its size is bounded: only the latest steps are kept, and older ones are merged into the state
- * with which the recording begins. Only the thread of the run may use a recording.
+ * <p>A recording's size is bounded: only the latest steps are kept. The state changes of older
+ * steps are merged into the state with which the recording begins. Only the thread of the run may
+ * use a recording.
  */
 @StableApi
 public final class Recording {
@@ -50,7 +52,7 @@ public final class Recording {
     UNDER_WAY,
     DELIVERED,
     LOST,
-    /** The message was kept back and never released. */
+    /** The test has held the message back, and has not released it. */
     HELD,
     /** The message arrived where no process was running. */
     NOBODY_THERE,
@@ -70,9 +72,10 @@ public final class Recording {
    * A kind of message.
    *
    * @param name the full name
-   * @param label the text at an arrow, in which {@code {field}} is replaced with the value of that
-   *     field
-   * @param family messages of one family look alike, and are shown or hidden together
+   * @param label the text that is drawn at the message's arrow, in which {@code {field}} is
+   *     replaced with the value of that field
+   * @param family the name of a group of kinds. Messages of one family look alike, and are shown or
+   *     hidden together
    * @param answer true if the message is a reply to another
    * @param fields the names of the values that each message of this kind has
    */
@@ -83,7 +86,7 @@ public final class Recording {
     }
   }
 
-  /** One copy of a message, from the time it is sent until it meets its {@link Fate}. */
+  /** One copy of a message, from the time it is sent until it is delivered or lost. */
   public static final class Message {
     final int kind;
     final int from;
@@ -126,7 +129,7 @@ public final class Recording {
       waited = true;
     }
 
-    /** Records that the message is kept back from now on. */
+    /** Records that the test holds the message back from now on. */
     public void hold() {
       fate = Fate.HELD;
       held = true;
@@ -256,7 +259,7 @@ public final class Recording {
     return last;
   }
 
-  /** Adds a line of text to the present step, such as a decision or a change. */
+  /** Adds a line of text to the present step, for example to describe a member's decision. */
   public void note(String text) {
     step().notes.add(text);
   }
@@ -315,8 +318,8 @@ public final class Recording {
   // --- messages
 
   /**
-   * Records that a message is sent. It belongs to the present step if that step is on the sender's
-   * lane at the same time, and otherwise to no step.
+   * Records that a message is sent. The message belongs to the present step if that step is on the
+   * sender's lane and has the same time. Otherwise it belongs to no step.
    *
    * @param kind the position of its kind in the list of kinds
    * @param values a {@link Long}, a {@link String} or null for each field of its kind. The array is
@@ -370,8 +373,8 @@ public final class Recording {
   // --- bands
 
   /**
-   * Begins a band, which shows a condition that lasts for some time. Does nothing if that band is
-   * already open.
+   * Begins a band: a time span in the diagram during which a condition holds, such as a cut link.
+   * Does nothing if a band with this description is already open.
    */
   public void begins(long timeNanos, String what) {
     if (!open.containsKey(what)) {

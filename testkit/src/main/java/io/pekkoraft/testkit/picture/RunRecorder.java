@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the events of a simulated run into a {@link Recording}, in which each member has a lane.
  * This is the base class of the recorders for the engine and the full-stack simulator. It groups
- * events into steps, describes decisions and answers, and keeps a {@link MemberRow} for each lane.
- * A subclass translates the events of its simulator, and reads the state of its members.
+ * events into steps, describes the members' decisions and their answers to clients, and keeps a
+ * {@link MemberRow} for each lane. A subclass translates the events of its simulator, and reads the
+ * state of its members.
  *
  * <p>By default, all activity on one lane at one instant is one step. A simulator can instead
  * delimit a step with {@link #beginEvent} and {@link #endStep}.
@@ -91,12 +92,18 @@ public abstract class RunRecorder implements Recorder {
     return inEvent || (stepLane == lane && stepNanos == nowNanos());
   }
 
-  /** Returns the lane of the step that is open at this instant, or the default if none is. */
+  /**
+   * Returns the lane of the step that is open at this instant, or {@code otherwise} if no step is
+   * open.
+   */
   protected final int stepLaneOr(int otherwise) {
     return stepLane != NO_LANE && stepNanos == nowNanos() ? stepLane : otherwise;
   }
 
-  /** Adds a line to the present step, or begins a new one. */
+  /**
+   * Adds the text to the present step if the lane continues that step. Otherwise begins a new step
+   * with the text.
+   */
   protected final void tell(int lane, Sort sort, String text) {
     if (continuesStep(lane)) {
       recording.note(text);
@@ -137,7 +144,8 @@ public abstract class RunRecorder implements Recorder {
   // --- messages
 
   /**
-   * @param commands describes a command, or returns an empty string if it cannot
+   * @param commands returns a description of a command in the message, or an empty string if it has
+   *     none
    */
   protected final Message sent(
       int from, int to, PeerMessage message, BiFunction<LogEntry.Kind, byte[], String> commands) {
@@ -159,8 +167,9 @@ public abstract class RunRecorder implements Recorder {
   /**
    * Returns an observer that records a member's decisions.
    *
-   * @param prefix the text to put before each decision. It is empty if the lane shows this member's
-   *     state, and otherwise names the member's group
+   * @param prefix the text to put before each decision. A lane shows the state of only one member
+   *     of its process. The prefix is empty for that member, and names the group for any other
+   *     member
    */
   protected final NodeObserver decisionsOf(int lane, String prefix) {
     boolean shown = prefix.isEmpty();
@@ -224,7 +233,7 @@ public abstract class RunRecorder implements Recorder {
   }
 
   /**
-   * @param request the request's name in the text
+   * @param request how the recorded text refers to the request
    */
   protected final void recordAnswer(
       int lane, Recording.Operation operation, String request, Outcome outcome) {

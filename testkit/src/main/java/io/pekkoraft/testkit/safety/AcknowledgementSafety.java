@@ -43,11 +43,14 @@ public final class AcknowledgementSafety<M> {
 
   private record Offer(NodeId leader, long lastIndex) {}
 
-  /** The newest appends that one follower was given, oldest first. */
+  /** The most recent appends that were sent to one follower, in the order of recording. */
   private static final class Offers {
     final Map<AppendId, Offer> byId = new LinkedHashMap<>();
 
-    /** The evicted append with the latest send time, or null if none was evicted. */
+    /**
+     * Of the appends that were evicted from {@link #byId}, the one with the latest send time. Null
+     * if none was evicted.
+     */
     @Nullable AppendId lastForgotten;
 
     boolean mayHaveForgotten(AppendId append) {
@@ -130,8 +133,8 @@ public final class AcknowledgementSafety<M> {
   }
 
   /**
-   * Checks that a reply acknowledges no entry beyond the end of the append that it answers. Unknown
-   * appends are ignored.
+   * Checks that a reply acknowledges no entry beyond the end of the append that it answers. The
+   * check is skipped if that append is not remembered.
    */
   public void accepted(M follower, AppendId append, long index) {
     Offer offer = offersOf(follower).byId.get(append);
@@ -157,8 +160,8 @@ public final class AcknowledgementSafety<M> {
   }
 
   /**
-   * Forgets the appends that were sent to a member. Call this at its restart, because the new
-   * process has received none.
+   * Forgets the appends that were sent to a member. Call this when the member restarts, because its
+   * new process has received none of them.
    */
   public void forgetAppends(M follower) {
     offers.remove(follower);

@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the outcomes that clients received with the actual effects (invariants I17, I19, I20 and
- * I22). The caller identifies each command by a key. Several proposals may share a key, because
- * this class counts the proposals and commits of each key.
+ * Compares the outcomes that clients received with what the group really committed and applied
+ * (invariants I17, I19, I20 and I22). The caller identifies each command by a key. Several
+ * proposals may share a key, because this class counts the proposals and commits of each key.
  */
 public final class ClientSafety<K> {
   private static final String NO_EFFECT = "I19 what certainly failed has no effect";
@@ -106,7 +106,8 @@ public final class ClientSafety<K> {
   }
 
   /**
-   * Checks that a read, answered from the state at {@code index}, sees the entry {@code mustSee}.
+   * Checks that a read, answered from the state at {@code index}, includes the entry at the index
+   * {@code mustSee}.
    */
   public void readAnswered(K read, long index, long mustSee) {
     if (index < mustSee) {

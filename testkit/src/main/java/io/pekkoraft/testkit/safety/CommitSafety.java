@@ -88,8 +88,8 @@ public final class CommitSafety<M> {
   /**
    * Checks that a state machine applies entries in order.
    *
-   * @param commandsOnly whether the caller reports only commands and omits other entries, so that
-   *     gaps are allowed
+   * @param commandsOnly whether the caller reports only commands and omits other entries. If so,
+   *     indexes may be skipped
    */
   public void applies(M member, long previous, long index, boolean commandsOnly) {
     if (commandsOnly ? index <= previous : index != previous + 1) {

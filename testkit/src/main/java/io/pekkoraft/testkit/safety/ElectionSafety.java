@@ -40,7 +40,7 @@ public final class ElectionSafety<M> {
   /**
    * Checks that a member does not change or withdraw its vote within a term.
    *
-   * @param vote null if the member has none
+   * @param vote null if the member has not voted in this term
    */
   public void voted(M member, long term, @Nullable NodeId vote) {
     Map<Long, NodeId> own = votes.computeIfAbsent(member, absent -> new HashMap<>());

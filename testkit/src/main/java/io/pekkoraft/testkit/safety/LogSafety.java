@@ -50,7 +50,7 @@ public final class LogSafety<M> {
   }
 
   /**
-   * Checks that a member truncates its log only for a conflicting entry.
+   * Checks that a member truncates its log only if an entry from the leader conflicts with its own.
    *
    * @param first the first entry that was removed
    * @param replacement the entry that the leader sent for that index, or null

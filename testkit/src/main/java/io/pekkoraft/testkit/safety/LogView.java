@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of a log for the safety checks. It is taken from memory, a disk or messages, and may be
- * incomplete.
+ * A view of a log for the safety checks. The view is built from a member's memory, from its disk or
+ * from messages, and may lack some entries.
  */
 public interface LogView {
   /** A log of which nothing is known. */
@@ -26,7 +26,7 @@ public interface LogView {
     return holds(index) && !differs(index, chainHash);
   }
 
-  /** Whether the log is known to have another entry at this index. */
+  /** Whether the log is known to have an entry with a different chain hash at this index. */
   default boolean differs(long index, long chainHash) {
     Long own = hash(index);
     return own != null && own != chainHash;
@@ -47,7 +47,10 @@ public interface LogView {
     };
   }
 
-  /** Returns a view of individual entries, given their chain hashes. */
+  /**
+   * Returns a view that has only the given entries. The map holds the chain hash of each entry, by
+   * index.
+   */
   static LogView of(Map<Long, Long> hashesByIndex) {
     return new LogView() {
       @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that each process start has its own boot id, and that failed or damaged members do not
- * take part (invariants I28 and I29).
+ * take part in their group (invariants I28 and I29).
  */
 public final class ProcessSafety<M> {
   private final Violations<M> violations;
@@ -44,7 +44,7 @@ public final class ProcessSafety<M> {
    * Checks that a member that takes part in its group has an intact log.
    *
    * @param damage a description of the damage to its log, or null
-   * @param how the member's action, for the report
+   * @param how what the member did, for the text of a violation
    */
   public void takesPart(M member, @Nullable String damage, Object how) {
     if (damage != null) {

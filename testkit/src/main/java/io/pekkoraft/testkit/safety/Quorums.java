@@ -13,8 +13,8 @@ public final class Quorums {
   private Quorums() {}
 
   /**
-   * Returns whether a majority of the voters satisfy the predicate. A joint configuration needs
-   * both majorities.
+   * Returns whether a majority of the voters satisfy the predicate. A joint configuration needs a
+   * majority of both the old and the new voters.
    */
   public static boolean isMajority(Configuration members, Predicate<NodeId> counts) {
     return isMajority(members.voters(), counts)
@@ -25,7 +25,9 @@ public final class Quorums {
     return 2 * voters.stream().filter(voter -> counts.test(voter.id())).count() > voters.size();
   }
 
-  /** Returns the highest value that a majority has reached. */
+  /**
+   * Returns the highest number that {@code value} reaches or exceeds for a majority of the voters.
+   */
   public static long reached(Configuration members, ToLongFunction<NodeId> value) {
     long reached = reached(members.voters(), value);
     return members.outgoing().isEmpty()
@@ -41,8 +43,9 @@ public final class Quorums {
   }
 
   /**
-   * Returns whether one configuration may follow the other. Every majority of the first must
-   * intersect every majority of the second (section 6 of the Raft paper).
+   * Returns whether a group may change directly from the first configuration to the second. Every
+   * majority of the first must intersect every majority of the second (section 6 of the Raft
+   * paper).
    */
   public static boolean isStep(Configuration from, Configuration to) {
     boolean sameVoters = ids(from.voters()).equals(ids(to.voters()));

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * Checks the states of state machines and their snapshots (invariants I5 and I27). The first member
- * that applies an entry sets the expected result and state. The caller supplies the text that
- * reports a violation, because only the caller can describe the states.
+ * Checks the members' state machines and their snapshots (invariants I5 and I27). The first member
+ * that applies an entry sets the expected result and state. The caller supplies the description of
+ * a violation, because only the caller can describe the states.
  */
 public final class StateSafety<M> {
   private static final String AGREE = "I5 all state machines agree";

@@ -11,8 +11,8 @@ public interface Violations<S> {
   /**
    * Ends the run, by throwing or by remembering the violation.
    *
-   * @param what what the subject did, as a phrase without the subject, such as "leads without entry
-   *     7"
+   * @param what the subject's offending action, as a phrase without the subject, such as "leads
+   *     without entry 7"
    */
   void report(S subject, String invariant, String what);
 }

@@ -52,7 +52,7 @@ final class CheckVerbs {
       List<String> all = run.stage.cluster().members();
       String leader = withRole(run, all, "leader", Cluster.ELECTION_LIMIT).get(0);
       if (run.stage.simulation().workload().runsApplication()) {
-        run.stage.cluster().awaitLeader(); // lets the group reach the newest version of the state
+        run.stage.cluster().awaitLeader(); // also waits for the state's newest version
       } else {
         ClientVerbs.commit(run, leader, ClientVerbs.BYTES);
       }
@@ -177,7 +177,10 @@ final class CheckVerbs {
     };
   }
 
-  /** Parses a step whose condition is checked after every event. */
+  /**
+   * Parses a step that lets time pass, and requires a condition to hold after every event of the
+   * simulation.
+   */
   private Step throughout(Words words) {
     words.expect("throughout");
     Duration time = words.duration();

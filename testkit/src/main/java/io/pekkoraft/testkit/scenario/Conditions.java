@@ -21,7 +21,7 @@ final class Conditions {
   interface Condition {
     boolean holds(Run run);
 
-    /** Describes the actual state as a clause, for a failure message. */
+    /** Describes the actual state for a failure message, in a clause such as "a is follower". */
     String found(Run run);
   }
 
@@ -194,7 +194,7 @@ final class Conditions {
                 .toList());
   }
 
-  /** Describes the roles of the members as a clause. */
+  /** Describes the roles of the members for a failure message: "a is leader, b is down". */
   static String roles(Run run, List<String> some) {
     return each(run, some, Conditions::isRole);
   }

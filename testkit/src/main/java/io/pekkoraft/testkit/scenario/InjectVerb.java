@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the scenario step that injects a fabricated message. Omitted terms and log positions
- * default to those of the receiver.
+ * Parses the scenario step that injects a fabricated message. If the step omits a term or a log
+ * position, the message uses the receiver's current one.
  */
 final class InjectVerb {
   private static final String OUTSIDER = "outsider";
@@ -156,7 +156,10 @@ final class InjectVerb {
       };
     }
 
-    /** Creates entries of the message's term that follow {@code previous}. */
+    /**
+     * Creates the entries of an append. They have the message's term, and follow the index in the
+     * field {@code previous}.
+     */
     private EntrySlice slice(long term) {
       long previous = get("previous", log.lastIndex());
       boolean known = log.reaches(previous);

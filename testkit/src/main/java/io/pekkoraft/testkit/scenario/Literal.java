@@ -10,7 +10,8 @@ import java.util.function.Function;
  * A command, a query or a reply as it is written in a scenario file, such as {@code Book("ann", [1,
  * 2])}.
  *
- * @param text the digits of a number, a name, or a text without its quotes; empty for other forms
+ * @param text for a number its digits, for a name the name itself, and for a quoted text its
+ *     content. It is empty for the other forms
  * @param parts the arguments after a name, the elements of a list or set, the entries of a map, or
  *     the key and value of an entry
  */
@@ -73,8 +74,7 @@ record Literal(Form form, String text, List<Literal> parts) {
   }
 
   /**
-   * Returns whether a reply matches this expected value. The order within sets and maps does not
-   * count.
+   * Returns whether a reply matches this expected value. The order within sets and maps is ignored.
    */
   boolean matches(Literal reply) {
     if (form != (reply.form == Form.SET ? Form.LIST : reply.form)) {

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Parses references to members: names, {@code all} and {@code others(L F)}. */
+/**
+ * Parses references to members in a scenario file: names, {@code all}, and {@code others(L F)},
+ * which means all members except L and F.
+ */
 final class MemberArguments {
   private final ScenarioNames names;
 

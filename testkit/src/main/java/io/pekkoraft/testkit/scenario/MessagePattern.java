@@ -11,7 +11,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Parses message patterns, such as {@code AppendEntries from L to F} or {@code grants to C}. */
+/**
+ * Parses the patterns that select messages in a scenario file, such as {@code AppendEntries from L
+ * to F} or {@code grants to C}. The keyword {@code grants} selects replies that grant a vote or a
+ * pre-vote.
+ */
 final class MessagePattern {
   private static final TreeMap<String, Class<?>> KINDS = new TreeMap<>();
 

@@ -125,7 +125,10 @@ final class MessageVerbs {
     return on(messages, (all, which) -> all.reorder(which, longest));
   }
 
-  /** Parses a step that redelivers the newest or the first matching message, even a lost one. */
+  /**
+   * Parses a step that delivers an earlier message again, even if it was lost. The step takes the
+   * newest matching message, or the oldest one if it says {@code first}.
+   */
   private Step again(Words words) {
     words.expect("again");
     boolean first = words.skip("first");

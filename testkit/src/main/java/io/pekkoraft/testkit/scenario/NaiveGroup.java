@@ -64,8 +64,9 @@ final class NaiveGroup {
   }
 
   /**
-   * Prepares to fake the clock for a vote request. The member reads its clock twice: first to
-   * record the arrival, and then for the stickiness rule.
+   * Prepares to fake the receiver's clock if the message is a vote request and stickiness is
+   * disabled. For such a request, the receiver reads its clock twice: first to record the arrival,
+   * and then for the stickiness rule.
    */
   Envelope onArrival(SimulatedMember node, Envelope envelope) {
     asked = !sticky && envelope.message() instanceof VoteRequest ? node : null;
@@ -74,8 +75,8 @@ final class NaiveGroup {
   }
 
   /**
-   * Returns a later time for the second clock reading after a vote request has arrived, so that the
-   * leader's last message seems old.
+   * Returns the time that the member sees. The second reading after a vote request is moved
+   * forward, so that the leader's last message seems too old for stickiness to apply.
    */
   long clock(SimulatedMember node, long honest) {
     if (asked != node || ++clockReads < 2) {

@@ -12,7 +12,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 
-/** Parses numeric expressions, such as {@code term(L) + 1} or {@code sent(VoteReply from F)}. */
+/**
+ * Parses the numeric expressions of a scenario file, such as {@code term(L) + 1} or {@code
+ * sent(VoteReply from F)}.
+ */
 final class Numbers {
 
   /** An expression that is evaluated against the current state of a run. */
@@ -151,7 +154,10 @@ final class Numbers {
     };
   }
 
-  /** Parses a function that returns the chain hash or the term of a log entry. */
+  /**
+   * Parses the arguments of {@code entry} or {@code entry-term}. The first function returns a hash
+   * of the log up to an entry, and the second returns the entry's term.
+   */
   private Expression readEntry(boolean hash, Words words) {
     Function<Run, String> member = members.one(words);
     words.expect(",");
@@ -172,7 +178,10 @@ final class Numbers {
     return run -> run.requests(request).stream().filter(o -> Outcomes.is(o.get(), how)).count();
   }
 
-  /** Returns the index that the latest read with this name saw, or 0 if it has no result. */
+  /**
+   * Returns the log index of the state that answered the latest read with this name, or 0 if that
+   * read has no result.
+   */
   private static long shown(Run run, String name) {
     Object outcome = run.latest(name);
     if (outcome instanceof Literal) {

@@ -7,9 +7,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scenario keywords for the outcomes of requests and transfers. They follow the API's names. If
- * an application's state machine has answered a request, the outcome is its reply, as a {@link
- * Literal}.
+ * The scenario keywords for the outcomes of requests and transfers. Most are derived from the names
+ * of the API's outcome classes. If an application's state machine has answered a request, the
+ * outcome is its reply, as a {@link Literal}.
  */
 final class Outcomes {
   static final List<String> OF_REQUESTS =
@@ -41,7 +41,7 @@ final class Outcomes {
         .toLowerCase(Locale.ROOT);
   }
 
-  /** Returns whether the keyword matches an outcome, which is null for a pending request. */
+  /** Returns whether the keyword matches the outcome. The outcome of a pending request is null. */
   static boolean is(@Nullable Object outcome, String word) {
     return switch (word) {
       case "waiting" -> outcome == null;
@@ -73,7 +73,9 @@ final class Outcomes {
         : text(outcome);
   }
 
-  /** Describes an outcome as a clause with the given subject. */
+  /**
+   * Describes an outcome in a clause that begins with the subject, such as "x is still waiting".
+   */
   static String clause(String subject, @Nullable Object outcome) {
     if (outcome == null) {
       return subject + " is still waiting";

@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class RequestObjects {
   private RequestObjects() {}
 
-  /** Builds an instance of one of the types that have a handler. */
+  /**
+   * Builds a command or query of one of the {@code handled} types, for which the state has
+   * handlers.
+   */
   static Object of(Literal literal, List<Class<?>> handled) {
     Object request = handled.size() == 1 ? as(literal, handled.get(0)) : named(literal, handled);
     if (request == null) {
@@ -103,8 +106,8 @@ final class RequestObjects {
   }
 
   /**
-   * Parses the literal's text with a factory method or constructor of the type, such as {@code
-   * Long}, {@code UUID} or an enum. Returns null if that fails.
+   * Parses the literal's text into a type such as {@code Long}, {@code UUID} or an enum, using the
+   * type's factory method or constructor. Returns null if that fails.
    */
   private static @Nullable Object parsed(Literal literal, Class<?> type) {
     String text = literal.text();
@@ -161,8 +164,9 @@ final class RequestObjects {
   }
 
   /**
-   * Returns the concrete classes among the type and its subtypes. It finds the permitted subtypes
-   * of a sealed type, and otherwise the subtypes within the same top-level class.
+   * Returns the concrete classes among the type and its subtypes. For a sealed type, it finds the
+   * permitted subtypes. For any other type, it finds only the subtypes within the same top-level
+   * class.
    */
   private static Stream<Class<?>> subtypes(Class<?> type) {
     Stream<Class<?>> near =
@@ -190,7 +194,8 @@ final class RequestObjects {
     List<Literal> parts = literal.parts();
     Constructor<?>[] constructors = type.getDeclaredConstructors();
     Arrays.sort(
-        constructors, Comparator.comparing(Constructor::toString)); // the JVM has no fixed order
+        constructors,
+        Comparator.comparing(Constructor::toString)); // the JVM returns them in no fixed order
     String why =
         "it takes "
             + Arrays.stream(constructors)

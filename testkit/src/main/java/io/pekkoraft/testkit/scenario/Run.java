@@ -23,7 +23,8 @@ final class Run {
   private List<String> told = new ArrayList<>();
 
   /**
-   * @param scripted whether the run uses fixed values instead of random ones
+   * @param scripted whether the run uses fixed values instead of random ones, for example for
+   *     timeouts and latencies
    */
   Run(Stage stage, boolean scripted) {
     this.stage = stage;
@@ -75,7 +76,7 @@ final class Run {
     }
   }
 
-  /** Returns the members that have an alias. */
+  /** Returns the members that a {@code let} step has given an alias. */
   List<String> named() {
     return members.entrySet().stream()
         .filter(entry -> !entry.getKey().equals(entry.getValue()))
@@ -91,7 +92,10 @@ final class Run {
     numbers.put(name, number);
   }
 
-  /** Returns the outcomes of the requests with this name. A pending request supplies null. */
+  /**
+   * Returns the outcomes of the requests with this name. The supplier of a pending request returns
+   * null.
+   */
   List<Supplier<@Nullable Object>> requests(String name) {
     return get(requests, name, "request");
   }

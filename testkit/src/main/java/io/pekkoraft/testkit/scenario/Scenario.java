@@ -33,7 +33,10 @@ public final class Scenario {
   /** Some editors put this mark at the start of a file. */
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-  /** A line other than a trace line. The step is null for comments and setup lines. */
+  /**
+   * A line of the scenario that is not part of the expected trace. Its step is null if the line
+   * does not run by itself, like a comment, a setup line or a line inside a {@code repeat}.
+   */
   private record Line(int number, String text, @Nullable Step step) {}
 
   private final String file;
@@ -93,7 +96,10 @@ public final class Scenario {
     return text;
   }
 
-  /** Returns the test case ids on the scenario's {@code covers} lines, such as E02. */
+  /**
+   * Returns the ids of the test cases that the scenario says it covers, such as E02. They are
+   * listed on its {@code covers} lines.
+   */
   public List<String> covers() {
     return List.copyOf(setup.covers());
   }
@@ -224,7 +230,7 @@ public final class Scenario {
   /**
    * Runs the scenario once.
    *
-   * @param seed the seed for random choices, or 0 to use fixed values
+   * @param seed the seed for random choices, or 0 to use fixed values in place of random ones
    * @param replay the command that repeats the run
    * @param made receives the simulator before the members start
    */

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Runs scenarios, and compares their actual traces with the expected ones. */
 @InternalApi
 public final class ScenarioRunner {
-  /** If this system property is {@code write}, the files are updated with the actual traces. */
+  /**
+   * If this system property is {@code write}, the actual traces replace the expected ones in the
+   * scenario files.
+   */
   public static final String PROPERTY = "raft.scenarios";
 
   private static final int CONTEXT_LINES = 8;
@@ -25,7 +28,7 @@ public final class ScenarioRunner {
   /**
    * Runs the scenario once.
    *
-   * @param seed the seed for random choices, or 0 to use fixed values
+   * @param seed the seed for random choices, or 0 to use fixed values in place of random ones
    */
   public static ScenarioResult run(Scenario scenario, long seed) {
     return scenario.play(seed, scenario.file(), simulation -> {});
@@ -92,8 +95,8 @@ public final class ScenarioRunner {
   }
 
   /**
-   * Describes the first difference of the traces, or returns null. Spacing and comments do not
-   * count.
+   * Describes the first difference between the expected and the actual trace, or returns null if
+   * there is none. Spacing and comments are ignored.
    */
   private static @Nullable String difference(Scenario scenario, String happened) {
     List<String> expected = Stream.concat(scenario.text().lines(), Stream.of(END)).toList();

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the steps of a run with their trace, so that the report of a failed run can show the
- * last steps on one screen.
+ * Collects the steps of a scenario's run, each with its trace lines, so that the report of a failed
+ * run can show the last steps on one screen.
  */
 final class ScenarioStory implements SimulationListener {
   private static final int MAX_LINES = 24;

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.TestFactory;
 @StableApi
 public final class ScenarioTests {
   /**
-   * The name of a system property. If it is set, only the files whose path contains its value are
-   * run.
+   * The name of a system property. If the property is set, a scenario file is run only if its path
+   * contains the property's value.
    */
   public static final String ONLY = "raft.scenarios.only";
 
@@ -40,7 +40,7 @@ public final class ScenarioTests {
    * Returns a test for each {@code *.scenario} file in the folder, and a container for each
    * subfolder.
    *
-   * @throws IllegalArgumentException if there is no such file
+   * @throws IllegalArgumentException if the folder and its subfolders have no scenario file
    */
   public static Stream<DynamicNode> in(Path folder) {
     requireScenarios(folder);
@@ -79,7 +79,8 @@ public final class ScenarioTests {
   }
 
   /**
-   * Returns the command that runs the calling test class, or all tests if that class is unknown.
+   * Returns the Maven command that runs the calling test class. If that class is unknown, the
+   * command runs all tests.
    */
   private static String mavenCommand() {
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)

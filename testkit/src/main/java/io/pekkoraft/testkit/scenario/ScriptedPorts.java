@@ -32,7 +32,7 @@ final class ScriptedPorts implements NodePorts {
 
   /**
    * @param leaves returns false to suppress an outgoing message
-   * @param clock maps the real clock reading to the one that the member sees
+   * @param clock maps the simulator's clock reading to the one that the member sees
    */
   ScriptedPorts(
       NodePorts delegate,

@@ -21,7 +21,10 @@ final class ScriptedTimeouts implements RandomGenerator {
     this.timeoutNanos = timeoutNanos.clone();
   }
 
-  /** Returns the amount by which the next timeout exceeds the minimum. */
+  /**
+   * Returns the amount by which the next timeout exceeds the minimum, because the member adds this
+   * "random" number to the minimum.
+   */
   @Override
   public long nextLong(long bound) {
     long timeout = timeoutNanos[Math.min(next++, timeoutNanos.length - 1)];

@@ -38,12 +38,17 @@ final class Setup {
     names.members(size);
   }
 
-  /** Returns the test case ids on the scenario's {@code covers} lines. */
+  /**
+   * Returns the ids of the test cases that the scenario says it covers, such as E02. They are
+   * listed on its {@code covers} lines.
+   */
   List<String> covers() {
     return covers;
   }
 
-  /** Returns the seed of the first run, or 0 if it uses fixed values. */
+  /**
+   * Returns the seed of the first run, or 0 if that run has fixed timing instead of random timing.
+   */
   long seed() {
     return seed;
   }

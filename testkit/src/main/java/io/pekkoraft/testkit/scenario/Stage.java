@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Cluster} with the additional controls that scenarios need. A scenario can disable rules
- * of Raft, make members lie, configure individual links and inspect disks.
+ * of Raft, make members lie about their logs, configure individual links and inspect disks.
  *
  * <p>With seed 0, all timings are fixed: each member has its own election timeout, a disk access
  * takes 0.2 ms, and a message takes 1 ms.
@@ -53,7 +53,7 @@ public final class Stage {
    * Creates a group without starting its members.
    *
    * @param size the number of members, which are named a, b, c and so on
-   * @param seed the seed for random choices, or 0 to use fixed values
+   * @param seed the seed for random choices, or 0 for fixed timings
    */
   public Stage(int size, NodeSettings settings, long seed, String replay) {
     this.simulation = CheckedSimulator.of(size, settings, 0, Math.max(seed, 1), replay);
@@ -165,7 +165,7 @@ public final class Stage {
     cluster.slowDisk(member, Math.toIntExact(time.toNanos() / DISK_NANOS));
   }
 
-  /** Sets the time that a state machine takes for one task. */
+  /** Sets the time that a state machine takes for one task, such as applying a batch of entries. */
   public void applyTakes(Duration time) {
     simulation.options().setApply(time.toNanos());
   }
@@ -189,7 +189,7 @@ public final class Stage {
     simulation.network().link(node(from).index(), node(to).index()).cut = false;
   }
 
-  /** Ends all cuts. */
+  /** Restores all links that are cut. */
   public void heal() {
     simulation.network().healAll();
   }
@@ -284,7 +284,10 @@ public final class Stage {
     return node(member).disk().hardState().term();
   }
 
-  /** Returns the member's durable vote, or null if it has not voted in its durable term. */
+  /**
+   * Returns the vote on the member's disk, or null if the disk has no vote for the term that it
+   * stores.
+   */
   public @Nullable String voteOnDisk(String member) {
     NodeId vote = node(member).disk().hardState().votedFor();
     return vote == null ? null : vote.value();

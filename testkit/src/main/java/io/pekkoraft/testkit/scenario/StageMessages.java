@@ -137,7 +137,8 @@ public final class StageMessages {
   }
 
   /**
-   * Adds a pattern to a list, and returns a pattern that matches only until the list is cleared.
+   * Adds the predicate {@code messages} to the list {@code active}. Returns a predicate that
+   * matches the same messages, but only until that list is cleared.
    */
   private static Predicate<Envelope> whileIn(
       List<Predicate<Envelope>> active, Predicate<Envelope> messages) {
@@ -147,7 +148,9 @@ public final class StageMessages {
 
   // --- held messages
 
-  /** Describes the held messages as a clause. */
+  /**
+   * Describes the held messages for a failure message, in a clause such as "no message is held".
+   */
   String describeHeld() {
     List<String> kinds =
         simulation.network().held().stream()

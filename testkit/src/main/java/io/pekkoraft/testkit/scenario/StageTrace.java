@@ -28,7 +28,9 @@ public final class StageTrace implements SimulationListener {
 
   /** The kinds of events that a trace can show. */
   public enum Kind {
-    /** A member's role changes, except for becoming a follower after recovery. */
+    /**
+     * A member's role changes, except when it becomes a follower after loading its log at startup.
+     */
     ROLES,
     /** A member decides on a vote. */
     VOTES,
@@ -96,7 +98,7 @@ public final class StageTrace implements SimulationListener {
     }
   }
 
-  /** Adds a line of this kind, if it is shown. */
+  /** Adds a line to the trace, if events of this kind are shown. */
   public void tell(Kind kind, String who, String what) {
     if (shown.contains(kind)) {
       line.accept(simulation.nowNanos() / 1_000_000 + " ms  " + who + "  " + what);

@@ -90,7 +90,8 @@ final class StateVerbs {
   }
 
   /**
-   * Parses the optional timeout of a request, and returns the member's handle with that timeout.
+   * Parses the optional timeout of a request, and returns a function that gives the member's {@link
+   * ReplicatedRef} with that timeout.
    */
   private Function<Run, ReplicatedRef<?>> handle(Function<Run, String> member, Words words) {
     Duration timeout = words.skip("within") ? words.duration() : null;

@@ -12,7 +12,8 @@ final class Verbs {
   private final @Nullable StateVerbs state;
 
   /**
-   * @param definition the application's state, or null for the built-in one
+   * @param definition the application's replicated state, or null if the scenario uses the
+   *     simulator's built-in state machine
    */
   Verbs(ScenarioNames names, MemberArguments members, @Nullable Replicated<?> definition) {
     MessagePattern pattern = new MessagePattern(members);

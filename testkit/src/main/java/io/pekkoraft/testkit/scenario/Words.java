@@ -101,7 +101,7 @@ final class Words {
     return next + 1 < words.size() ? words.get(next + 1) : "";
   }
 
-  /** Takes the next word if it is this one. */
+  /** Consumes the next word if it equals the given one, and returns whether it did. */
   boolean skip(String word) {
     boolean is = nextIs(word);
     if (is) {
@@ -110,7 +110,7 @@ final class Words {
     return is;
   }
 
-  /** Takes the given sequence of words if it comes next. */
+  /** Consumes the given sequence of words if it comes next, and returns whether it did. */
   boolean skipAll(String... expected) {
     for (int i = 0; i < expected.length; i++) {
       if (next + i >= words.size() || !words.get(next + i).equals(expected[i])) {
@@ -149,7 +149,7 @@ final class Words {
     return Long.parseLong(words.get(next++));
   }
 
-  /** Takes a text in double quotes, and translates the Java escape sequences in it. */
+  /** Consumes a text in double quotes, and translates the Java escape sequences in it. */
   String quoted() {
     if (!peek().startsWith("\"")) {
       throw error("a text in double quotes");

@@ -6,8 +6,8 @@ import java.util.stream.IntStream;
 /**
  * A fault or a message delivery that the test kit has chosen in one run of a test.
  *
- * @param call identifies the call in which the test let the kit choose, such as a call of {@code
- *     faults}; such calls are numbered from 0
+ * @param call the number of the method call that made this choice. A test lets the kit choose by
+ *     calling methods such as {@code faults}, and those calls are numbered from 0
  * @param ranking the members at the time of the step, with the leader first
  */
 public record Choice(int call, ScriptStep step, List<String> ranking) {

@@ -17,7 +17,7 @@ public final class Choices {
   /**
    * The instructions for one run.
    *
-   * @param orders the orders that earlier runs have taken
+   * @param orders the delivery orders that earlier runs have tried
    * @param steps the steps to take, or null to choose them
    * @param outOfTime returns true when the run should be abandoned
    */
@@ -29,7 +29,7 @@ public final class Choices {
   }
 
   /**
-   * A call in which the test leaves a choice to the kit.
+   * A method call, such as {@code faults}, with which the test leaves choices to the kit.
    *
    * @param code the start of the Java code that repeats this call with fixed steps; it ends just
    *     before the argument that lists the steps
@@ -69,7 +69,10 @@ public final class Choices {
         .toList();
   }
 
-  /** Replaces the roles in a step by the members that have them now. */
+  /**
+   * Replaces the role names in a step, such as "leader" or "follower1", with the members that have
+   * those roles now.
+   */
   ScriptStep byName(ScriptStep step) {
     return step.renamed(Choice.roles(members().size()), ranking());
   }
@@ -82,7 +85,7 @@ public final class Choices {
 
   /**
    * Records a simple step that the kit could have chosen with another seed. {@link FailureShrinker}
-   * tries whether that step alone causes the failure.
+   * checks whether that step alone causes the failure.
    */
   void offer(int call, ScriptStep step) {
     alternatives.add(new Choice(call, step, ranking()));
@@ -122,8 +125,9 @@ public final class Choices {
   }
 
   /**
-   * Fails an otherwise passing test if it prepared a delivery order but never ran it, or if it
-   * ended at a point where an earlier run had more choices.
+   * Fails an otherwise passing test if it called {@code inEveryOrder} but never ran the result. It
+   * also fails a test that is not deterministic, because it ended at a point where an earlier run
+   * still had a choice to make.
    */
   public void checkComplete() {
     if (ordersPending) {

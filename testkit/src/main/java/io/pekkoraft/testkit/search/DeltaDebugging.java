@@ -16,9 +16,9 @@ public final class DeltaDebugging {
   /**
    * Tries to remove blocks of consecutive elements, and halves the block size in each round.
    *
-   * @param smallest returns the smallest list that is known to fail
-   * @param adopt returns whether a candidate list fails too. If it does, {@code smallest} returns
-   *     that list or a part of it from then on
+   * @param smallest returns the smallest list that is known to make the test fail
+   * @param adopt returns whether the test also fails with a candidate list. If it does, {@code
+   *     smallest} returns that list or a part of it from then on
    */
   public static <T> void removeBlocks(Supplier<List<T>> smallest, Predicate<List<T>> adopt) {
     for (int length = Math.max(1, smallest.get().size() / 2); length > 0; length /= 2) {

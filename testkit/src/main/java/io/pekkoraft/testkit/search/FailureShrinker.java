@@ -27,7 +27,8 @@ public final class FailureShrinker {
    * The result of shrinking.
    *
    * @param plan the plan that repeats the run, or null if the failure could not be repeated
-   * @param advice the paragraph of the report that gives the steps
+   * @param advice the paragraph of the failure report that shows the remaining steps as code for a
+   *     regression test
    */
   public record Shrunk(RunResult run, Choices.@Nullable Plan plan, String advice) {}
 
@@ -59,8 +60,7 @@ public final class FailureShrinker {
     this.test = test;
     this.isSameFailure = isSameFailure;
     this.limitNanos = TimeUnit.NANOSECONDS.convert(limit);
-    this.allowedNanos =
-        limitNanos / 8 * 5; // the rest is for rounding the steps and trying other seeds
+    this.allowedNanos = limitNanos / 8 * 5; // the rest is for rounding times and trying other seeds
   }
 
   public Shrunk shrink() {
@@ -76,14 +76,16 @@ public final class FailureShrinker {
                   + " seed.\n");
     }
     adopt(List.of());
-    // One long outage depends less on the seed than several short faults that have to coincide.
+    // Try each alternative, a long outage of one member, by itself. A failure from one long outage
+    // depends less on the seed than a failure from several short faults that have to coincide.
     for (Choice alternative : original.alternatives()) {
       if (best.steps().size() > 1) {
         adopt(List.of(alternative));
       }
     }
     reduce();
-    // A fault may seem necessary only because its removal changes all later random delays.
+    // Removing a fault changes all later random delays, which alone can make the failure disappear.
+    // So try the removals again with other seeds.
     while (best.steps().size() > FEW_STEPS
         && otherSeeds < SEEDS
         && best.steps().stream().anyMatch(FailureShrinker::isFault)) {
@@ -132,7 +134,10 @@ public final class FailureShrinker {
     }
   }
 
-  /** Turns a cut into the isolation of one member, which often makes other cuts unnecessary. */
+  /**
+   * Returns the variants of a fault that have only one target. A cut of links becomes the isolation
+   * of one member, which often makes other cuts unnecessary.
+   */
   private static List<ScriptStep> withOneTarget(ScriptStep step) {
     if (step.verb().equals(FaultPeriod.CUT)) {
       return step.targets().stream()

@@ -12,11 +12,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The period of faults that a test starts by calling {@code faults}, in the engine's test kit or in
- * the full-stack one. Each kit defines its kinds of faults, and names each with a verb such as
- * {@code cut}. Random faults begin and end through this class, which records each as a {@link
- * ScriptStep} with its members and times. Replaying those steps causes the same faults at the same
- * times, without drawing random numbers.
+ * The period of faults that a test starts by calling {@code faults}, either on a simulated group or
+ * on simulated actor systems. Each of these two test kits defines its kinds of faults, and names
+ * each with a verb such as {@code cut}. Random faults begin and end through this class, which
+ * records each as a {@link ScriptStep} with its members and times. Replaying those steps causes the
+ * same faults at the same times, without drawing random numbers.
  */
 public final class FaultPeriod {
   public static final String CUT = "cut";
@@ -28,7 +28,10 @@ public final class FaultPeriod {
   private static final long BEFORE_OUTAGE = 4 * SECOND;
   private static final long OUTAGE = 15 * SECOND;
 
-  /** An effect on a member, on the two members of a link, or on no particular member. */
+  /**
+   * The action that begins or ends a fault. It acts on a member, on the two members of a link, or
+   * on no particular member.
+   */
   @FunctionalInterface
   public interface Effect {
     Effect NONE = (members, step) -> {};
@@ -70,7 +73,8 @@ public final class FaultPeriod {
   /**
    * Defines a fault. Each kit has to define {@link #CUT} and {@link #PAUSE}.
    *
-   * @param members 1 for a fault of a member, 2 for one of a link, and otherwise 0
+   * @param members how many members the fault acts on: 1 for a member, 2 for a link, and 0 if it
+   *     has no target
    */
   public void define(String verb, int members, Effect begin, Effect end) {
     verbs.put(verb, new Verb(members, begin, end));
@@ -134,9 +138,10 @@ public final class FaultPeriod {
   }
 
   /**
-   * Returns the long outages with which a long period begins if the seed is even. During such an
-   * outage a process can lose its session, or fall so far behind that it needs a snapshot. Random
-   * faults rarely cause that, because the next crash or repair comes too soon.
+   * Returns the long outages that open the period. There are none unless the period lasts at least
+   * a minute and the seed is even. During such an outage a process can lose its session, or fall so
+   * far behind that it needs a snapshot. Random faults rarely cause that, because the next crash or
+   * repair comes too soon.
    */
   private List<ScriptStep> outages(long seed) {
     List<ScriptStep> outages = new ArrayList<>();
@@ -196,8 +201,9 @@ public final class FaultPeriod {
           choices.story().step(now.action());
           apply(verb.begin(), now);
         });
-    // A fault without a length also gets a scheduled end, because the period cannot finish while a
-    // process is paused in the middle of a handler.
+    // A fault without a length is scheduled to end with the period. It cannot be left to the
+    // caller, because the period cannot finish while a process is paused in the middle of a
+    // handler.
     at(
         step.forNanos() == ScriptStep.NONE ? lengthNanos + 1 : step.atNanos() + step.forNanos(),
         () -> {
@@ -231,7 +237,7 @@ public final class FaultPeriod {
     }
   }
 
-  /** Returns how often each verb of the planned faults was played. */
+  /** Returns how many of the planned faults have begun, by verb. */
   public Map<String, Integer> played() {
     return played;
   }

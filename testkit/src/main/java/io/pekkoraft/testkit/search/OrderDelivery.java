@@ -32,10 +32,10 @@ public final class OrderDelivery {
   private static final int MOST_STEPS = 500;
 
   /**
-   * A held message, in the engine's test kit or in the full-stack one.
+   * A message that the test holds back, in a simulated group or between simulated actor systems.
    *
    * @param identity an object that identifies the message for as long as it is held
-   * @param name the class and the link, as in {@code Heartbeat a->b}
+   * @param name the message's class and its link, as in {@code Heartbeat a->b}
    * @param route a key that is the same for all messages from one process to one recipient
    */
   public record Message(
@@ -58,7 +58,7 @@ public final class OrderDelivery {
 
   /**
    * @param held returns the messages that are held now, oldest first
-   * @param limit the default for the greatest number of orders
+   * @param limit the maximum number of orders to try, unless the test sets another limit
    */
   public OrderDelivery(
       Choices choices,
@@ -102,9 +102,9 @@ public final class OrderDelivery {
   }
 
   /**
-   * Takes all steps, and returns them.
+   * Performs the steps of one order, and returns their descriptions.
    *
-   * @param script the first steps, or null to leave the order to the search
+   * @param script the steps to take first, or null to let the {@link OrderTree} choose the order
    */
   public List<String> run(@Nullable String script) {
     if (begun) {
@@ -128,8 +128,9 @@ public final class OrderDelivery {
   }
 
   /**
-   * Takes the steps that the tree chooses. Whether a message is delivered, copied or lost is
-   * decided as soon as it is held, because it makes no difference when a message is lost.
+   * Takes the steps that the tree chooses. As soon as a message is held, the tree decides whether
+   * it will be delivered, copied or lost. A loss is carried out at once, because its position in
+   * the order makes no difference.
    */
   private void search(OrderTree orders) {
     orders.allow(limit);
@@ -166,9 +167,10 @@ public final class OrderDelivery {
   }
 
   /**
-   * Takes the given steps, and then the others in their original order. Any subset of a failed
-   * order's steps thus expands to a complete order that the search could have chosen. A correct
-   * program passes with that order, so shrinking cannot cause a false failure.
+   * Takes the given steps, and then delivers the remaining messages and runs the remaining actions
+   * in their original order. To shrink a failure, the kit replays subsets of the failed order's
+   * steps. Each subset expands in this way to a complete order that the search could have chosen. A
+   * correct program passes with that order, so shrinking cannot cause a false failure.
    */
   private void replay(List<ScriptStep> given) {
     List<ScriptStep> waiting = new ArrayList<>(given);
@@ -183,8 +185,9 @@ public final class OrderDelivery {
   }
 
   /**
-   * Takes the first waiting step that is possible now. An earlier step may have to wait, because
-   * the program may send that step's message later once its bug is fixed.
+   * Takes the first waiting step that is possible now. A step that is not possible yet stays in the
+   * list. Its message may still come, because a program whose bug has been fixed may send messages
+   * in another order.
    */
   private boolean takeFirstPossible(List<ScriptStep> waiting) {
     for (int i = 0; i < waiting.size(); i++) {

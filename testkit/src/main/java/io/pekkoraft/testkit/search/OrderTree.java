@@ -12,10 +12,10 @@ import java.util.stream.IntStream;
  * The message delivery orders that the runs of one test have tried. Each node is a choice, and each
  * run is a path from the root to a leaf.
  *
- * <p>A run enters only branches that still have an untried leaf. So no order runs twice, and all
- * have run when the root is finished. A run chooses among those branches at random, so even a
- * search that stops early has sampled all parts of the tree. This works only for a deterministic
- * test: each visit to a node has to find the same options at the same virtual time.
+ * <p>A run enters only branches that still have an untried leaf. So no order runs twice, and the
+ * search is complete when the root has no such branch left. A run chooses among those branches at
+ * random, so even a search that stops early has sampled all parts of the tree. This works only for
+ * a deterministic test: each visit to a node has to find the same options at the same virtual time.
  */
 public final class OrderTree {
   /** Reports a test whose orders cannot be enumerated. */
@@ -49,7 +49,8 @@ public final class OrderTree {
   private int limit;
 
   /**
-   * The share of messages that this run may lose or duplicate. It varies between runs, because some
+   * The probability that this run chooses at random whether a message is delivered, lost or
+   * duplicated. Otherwise delivery is preferred. The probability varies between runs, because some
    * bugs appear only if most messages arrive normally.
    */
   private double faultShare;
@@ -67,12 +68,18 @@ public final class OrderTree {
     return runs;
   }
 
-  /** Returns the index of the next step. The first run takes the first option of each choice. */
+  /**
+   * Chooses the next step, and returns its index in {@code options}. The first run always takes the
+   * first option.
+   */
   int chooseStep(List<String> options, long nowNanos) {
     return choose(options, nowNanos, runs > 0);
   }
 
-  /** Like {@link #chooseStep}, but prefers the first option, which leaves a message intact. */
+  /**
+   * Chooses whether a message is delivered, lost or duplicated. Unlike {@link #chooseStep}, it
+   * prefers the first option, which is normal delivery.
+   */
   int chooseFate(List<String> options, long nowNanos) {
     return choose(options, nowNanos, random.nextDouble() < faultShare);
   }
@@ -109,7 +116,7 @@ public final class OrderTree {
             + ".\nLook for static state, threads, real time and random numbers without a seed.");
   }
 
-  /** Notes that a failed assumption has ended this run. */
+  /** Notes that a failed JUnit assumption has ended this run. */
   public void exclude() {
     excluded++;
   }
