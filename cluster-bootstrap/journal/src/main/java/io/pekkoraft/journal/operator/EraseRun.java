@@ -207,6 +207,10 @@ final class EraseRun {
                                                 + " commands to this entity."))));
   }
 
+  /**
+   * Stops the entities on all Cluster nodes, and notes each node that has sent no report. Storage
+   * nodes without a report are noted by {@link #askHolders} instead.
+   */
   private CompletionStage<Void> stopEntities(NodeSurvey survey) {
     // Merge the lists of Cluster nodes from all reports. A node that runs release 0.4.0 sends no
     // such list, but it appears in the lists of newer nodes.
@@ -219,11 +223,7 @@ final class EraseRun {
         .thenAccept(
             missing ->
                 missing.stream()
-                    .filter(
-                        node ->
-                            !survey
-                                .allHolders()
-                                .contains(node)) // askHolders reports silent storage nodes.
+                    .filter(node -> !survey.allHolders().contains(node))
                     .forEach(
                         node ->
                             unfinished.add(
