@@ -71,19 +71,22 @@ public final class MigrateJournal implements Callable<Integer> {
       description = "the name of the application's actor system")
   String name = "";
 
-  @Option(names = "--journal", paramLabel = "ID", description = "the other journal plugin, or none")
+  @Option(
+      names = "--journal",
+      paramLabel = "ID",
+      description = "the journal plugin to import from or export to, or none")
   String journal = "";
 
   @Option(
       names = "--snapshots",
       paramLabel = "ID",
-      description = "the other snapshot store, or none")
+      description = "the snapshot store to import from or export to, or none")
   String snapshots = "";
 
   @Option(
       names = "--states",
       paramLabel = "ID",
-      description = "the other durable-state store, or none")
+      description = "the durable-state store to import from or export to, or none")
   String states = "";
 
   @Option(
@@ -111,7 +114,7 @@ public final class MigrateJournal implements Callable<Integer> {
       description = "a BiFunction (persistence id, event or state) that returns the set of tags")
   @Nullable Class<?> tagger;
 
-  @Option(names = "--no-tags", description = "the application uses no tags")
+  @Option(names = "--no-tags", description = "declare that the application uses no tags")
   boolean noTags;
 
   @Option(
@@ -137,7 +140,7 @@ public final class MigrateJournal implements Callable<Integer> {
             arguments));
   }
 
-  /** Returns the exit code. */
+  /** Runs the command and returns its exit code. */
   public static int run(Supplier<Config> configuration, PrintWriter out, String... arguments) {
     return new CommandLine(new MigrateJournal(configuration, out))
         .setCaseInsensitiveEnumValuesAllowed(true)
@@ -208,8 +211,8 @@ public final class MigrateJournal implements Callable<Integer> {
 
   /**
    * Keeps this process out of the Pekko Cluster, unless the members need the Cluster to find each
-   * other. Also disables the node lease, because a process outside the Cluster would wait for it
-   * forever.
+   * other. A process outside the Cluster would wait forever for a node lease, so this method also
+   * disables that lease.
    */
   private static Config withoutJoining(Config config) {
     if (config.getString("pekko-raft.addresses.from").equals("cluster")) {
@@ -225,7 +228,8 @@ public final class MigrateJournal implements Callable<Integer> {
   /**
    * Suppresses the node's advice to remove the other persistence plugins, because a migration needs
    * them. A node gives that advice only if {@code pekko-raft.journal.enabled} was set by including
-   * {@code pekko-raft-journal.conf}. So this sets the same value again, which changes its origin.
+   * {@code pekko-raft-journal.conf}. So this method sets the same value again, and the value no
+   * longer has that file as its origin.
    */
   private static Config withOtherPlugins(Config config) {
     String enabled = "pekko-raft.journal.enabled";

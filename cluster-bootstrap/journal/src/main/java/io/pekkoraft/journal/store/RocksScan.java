@@ -54,8 +54,7 @@ final class RocksScan {
     upper = new Slice(Arrays.compareUnsigned(from, to) < 0 ? to : from);
     options.setIterateLowerBound(lower).setIterateUpperBound(upper);
     if (snapshot != null) {
-      // A scan of the whole store does not fill the cache, because it would push everything else
-      // out.
+      // A scan of the whole store bypasses the cache, because its blocks would evict all others.
       options.setSnapshot(snapshot).setFillCache(from.length > 0);
     }
     iterator = rocks.newIterator(options);

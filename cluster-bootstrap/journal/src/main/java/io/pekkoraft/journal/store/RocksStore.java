@@ -19,17 +19,19 @@ import org.slf4j.LoggerFactory;
 /**
  * The production store. It writes to a working RocksDB database whose write-ahead log is off,
  * because the Raft log already has every write. RocksDB may flush at any time, so the working files
- * can hold half a transaction. A commit is therefore a checkpoint: a directory with hard links to
- * the immutable files, and with the log position. Opening or rolling back replaces the working
- * database with the last commit, so no later write survives.
+ * can hold half a transaction. A commit is therefore a checkpoint: a directory that holds hard
+ * links to RocksDB's immutable files, and the position up to which the Raft log has been applied.
+ * Opening or rolling back replaces the working database with the last commit, so the writes since
+ * that commit are lost.
  *
- * <p>This class references no RocksDB types, so that it can report that the library is missing.
+ * <p>This class references no RocksDB types, so it can be loaded without RocksDB and report that
+ * the library is missing.
  */
 public final class RocksStore implements OrderedStore {
   private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
   private static final String WORK = "work";
 
-  /** A directory that a purge by release 0.3.0 may have left behind. */
+  /** A directory that {@link #purge} used in release 0.3.0, and may have left behind. */
   private static final String PURGE = "purge";
 
   /**
@@ -40,9 +42,9 @@ public final class RocksStore implements OrderedStore {
    * @param writeBufferBytes the memory for writes that are not in a file yet. A scan retains the
    *     buffers that existed at its start, so a long scan can double this amount
    * @param rewriteAfter the age at which a file is compacted, which drops its deleted values
-   * @param stores how many stores there are. Each gets a fixed, equal part of the write buffers.
-   *     The buffers are not pooled, because a commit has to know when RocksDB may flush a store's
-   *     buffer
+   * @param stores how many stores there are. Each gets a fixed, equal share of {@code
+   *     writeBufferBytes}. The memory is not pooled, because a commit has to know when RocksDB may
+   *     flush a store's buffer
    */
   public record Settings(
       SharedCache cache, long writeBufferBytes, Duration rewriteAfter, int stores) {
@@ -86,10 +88,10 @@ public final class RocksStore implements OrderedStore {
   private @Nullable RocksCommit prepared;
 
   /**
-   * Whether RocksDB has refused the pending writes, as it does when the disk is full. Scans fail in
-   * this state. While the flag is set, the next write first offers the pending writes to RocksDB
-   * again, instead of just being buffered. If that fails, the member stops, and clients switch to
-   * other members.
+   * Whether RocksDB has refused the writes that are buffered in {@link #pending}, as it does when
+   * the disk is full. Scans fail in this state. While the flag is set, {@link #write} offers the
+   * buffered writes to RocksDB again before it buffers another one. If RocksDB still refuses them,
+   * the member stops, and clients switch to other members.
    */
   private boolean isPendingRefused;
 
@@ -286,8 +288,8 @@ public final class RocksStore implements OrderedStore {
   /**
    * {@inheritDoc}
    *
-   * <p>This rewrites the whole store, a few files at a time. A commit follows each step, so the
-   * disk needs room only for the files of one step.
+   * <p>This rewrites the whole store, a few files at a time. After each step, a commit releases the
+   * old files, so the disk needs extra room only for the files of one step.
    */
   @Override
   public CompletionStage<Void> purge(Committer committer) {

@@ -3,7 +3,10 @@ package io.pekkoraft.journal.store;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.LRUCache;
 
-/** RocksDB's block cache for several stores. It exists while one of them is open. Thread-safe. */
+/**
+ * RocksDB's block cache for several stores. The native cache exists only while at least one of the
+ * stores is open. Thread-safe.
+ */
 public final class SharedCache {
   private final long bytes;
   private @Nullable LRUCache cache;

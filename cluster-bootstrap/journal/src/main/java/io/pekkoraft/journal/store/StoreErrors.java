@@ -28,8 +28,8 @@ final class StoreErrors {
   }
 
   /**
-   * Wraps any failure other than damaged files. The store can recover from such a failure, even
-   * from a failed flush, by rolling back to the last commit. If almost no space is left, the
+   * Wraps a failure that is not caused by damaged files. The store can recover from such a failure,
+   * even from a failed flush, by rolling back to the last commit. If almost no space is left, the
    * failure is reported as a full disk.
    */
   static IOException failed(Path directory, Throwable cause) {

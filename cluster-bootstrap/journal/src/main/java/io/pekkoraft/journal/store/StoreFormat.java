@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The file that says which kind of store a directory holds, and in which version. */
+/**
+ * The file that says which kind of store a directory holds, and the version of the store's format.
+ */
 final class StoreFormat {
   static final String FILE = "format";
 

@@ -12,8 +12,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 
 /**
- * Verifies the checksums of table files. RocksDB's own check is not used, because it cannot be
- * throttled or cancelled.
+ * Verifies the checksums of RocksDB's table (SST) files. RocksDB's own check is not used, because
+ * it cannot be throttled or cancelled.
  */
 final class TableCheck {
   private static final long BYTES_PER_SECOND = 32 << 20;

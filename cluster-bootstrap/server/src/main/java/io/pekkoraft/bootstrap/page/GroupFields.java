@@ -58,8 +58,8 @@ final class GroupFields {
   }
 
   /**
-   * Shortens an event about a command that could not be applied. The page already shows the full
-   * description below the group's health status.
+   * Shortens the text of an event if it describes a command that could not be applied. The page
+   * already shows the full description below the group's health status.
    */
   private static String shortened(String event, @Nullable StoppedApplying stopped) {
     return stopped == null

@@ -48,7 +48,7 @@ final class GroupsView {
     return system;
   }
 
-  /** Returns the partitions of the replicated journal that are among the page's groups. */
+  /** Returns the names of the page's groups that are partitions of the replicated journal. */
   List<String> partitions() {
     return SystemServices.of(system).stream()
         .flatMap(service -> service.systemGroups().stream())
@@ -75,8 +75,8 @@ final class GroupsView {
 
   /**
    * Returns the page's data. If there are many groups, only one is surveyed in full: the chosen
-   * group, or else the least healthy one. The others are summarized from the status of their local
-   * members.
+   * group, or else the least healthy one. Each other group is summarized from the status of its
+   * member in this process, if it has one.
    */
   CompletionStage<Map<String, Object>> look(String chosen) {
     Map<String, Surveyor> groups = presentGroups();

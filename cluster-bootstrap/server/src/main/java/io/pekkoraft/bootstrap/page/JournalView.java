@@ -44,7 +44,10 @@ final class JournalView {
     this.showsData = showsData;
   }
 
-  /** Returns the data of a view. A failure is reported in the field {@code error}. */
+  /**
+   * Returns the data for one of the page's views of the journal, such as "storage" or "events". A
+   * failure is reported in the field {@code error}.
+   */
   CompletionStage<Map<String, Object>> look(String view, Query query) {
     return completedFuture(view)
         .thenCompose(it -> answer(it, query))
@@ -70,8 +73,9 @@ final class JournalView {
   }
 
   /**
-   * Returns the fields that the page may show. Ids, exception messages and offsets of unknown types
-   * can contain personal data.
+   * Returns the fields of a projection that the page may show. Unless the page shows stored data,
+   * this hides fields that can contain personal data: ids, exception messages, and any offset that
+   * is not a number or a time.
    */
   private Map<String, Object> shown(ProjectionStatus projection) {
     Map<String, Object> fields = new HashMap<>(projection.fields());

@@ -67,12 +67,12 @@ public final class StatusPage {
   private final String policy;
   private @Nullable JournalView journal;
 
-  /** The latest survey of the nodes, which concurrent viewers share. */
+  /** The latest health survey of the application's nodes. Concurrent viewers share it. */
   private @Nullable CompletableFuture<NodesHealth> survey;
 
   /**
-   * Creates a page for the given groups. With more than ten, it shows a summary and the details of
-   * one group at a time.
+   * Creates a page for the given groups. With more than ten groups, the page shows a summary and
+   * the details of one group at a time.
    *
    * @param groups the names that were given to {@code PekkoRaft.start}
    */
@@ -81,8 +81,8 @@ public final class StatusPage {
   }
 
   /**
-   * Creates a page for groups that come and go. It also shows the groups of the replicated journal,
-   * and the coordination group if it runs in this process.
+   * Creates a page for groups that come and go. The page also shows the groups of the replicated
+   * journal. It shows the coordination group if that group runs in this process.
    *
    * @param groups called each time the page refreshes; must not block. An example is {@code
    *     PekkoRaft.get(system)::groupNames}
@@ -115,9 +115,10 @@ public final class StatusPage {
   }
 
   /**
-   * Returns a page that also shows the ids, events, snapshots and states of the replicated journal,
-   * its size by entity type, and the failures of projections. The page checks no permissions, so
-   * serve it only to users who may read all of that data. The page is read-only.
+   * Returns a page that also shows the replicated journal's persistence ids, events, snapshots and
+   * durable states, the journal's size by entity type, and the failures of projections. The page
+   * checks no permissions, so serve it only to users who may read all of that data. The page is
+   * read-only.
    */
   public StatusPage withStoredData() {
     return new StatusPage(groups, true);

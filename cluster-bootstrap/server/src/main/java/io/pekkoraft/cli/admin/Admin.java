@@ -37,8 +37,8 @@ public interface Admin {
   Optional<Health> health();
 
   /**
-   * Returns the member's state. If {@link #health} returns empty, the command-line tool computes
-   * the group's health from this state.
+   * Returns the member's report on its own condition. If {@link #health} returns empty, the
+   * command-line tool computes the group's health from such reports.
    */
   Explanation report();
 
@@ -57,14 +57,14 @@ public interface Admin {
    */
   String transfer(String to);
 
-  /** Writes a snapshot, and returns the index of its last entry. */
+  /** Makes the member write a snapshot, and returns the last log index that the snapshot covers. */
   long snapshot();
 
   /**
    * Saves a backup.
    *
    * @param stale whether to back up the member's local state without contacting a majority
-   * @param received a counter to which the downloaded bytes are added
+   * @param received a counter that is increased by the number of downloaded bytes
    * @throws IOException if the file cannot be written
    */
   BackupHeader backup(Path file, boolean stale, AtomicLong received) throws IOException;

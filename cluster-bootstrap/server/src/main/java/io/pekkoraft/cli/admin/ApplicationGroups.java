@@ -66,8 +66,8 @@ public final class ApplicationGroups {
   }
 
   /**
-   * Returns the groups to add a member to. These are the group that manages the journal's
-   * placement, and the groups of the process that the user named.
+   * Returns the groups to add a member to. They include the group that manages the journal's
+   * placement, and the groups that run in the process that the user named.
    */
   public Map<String, Group> toJoin() {
     Map<String, Group> groups = new LinkedHashMap<>(elsewhere);
@@ -77,8 +77,8 @@ public final class ApplicationGroups {
   }
 
   /**
-   * Returns the groups to remove a member from. Groups of other processes come first, and are
-   * included if they contain the member or do not answer. The groups of {@link #toJoin} follow.
+   * Returns the groups to remove a member from. First come the groups that run only in other
+   * processes, if they contain the member or do not answer. The groups of {@link #toJoin} follow.
    */
   public Map<String, Group> toLeave(String id) {
     Map<String, Group> groups = unplaced(elsewhere);

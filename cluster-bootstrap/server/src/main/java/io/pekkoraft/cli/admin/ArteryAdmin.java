@@ -123,7 +123,8 @@ final class ArteryAdmin implements Admin {
                     silent.onAnswered(process);
                   }
                 });
-    if (isSilent) { // The request was still sent, to detect when the process is back.
+    if (isSilent) { // Do not wait for a process that has never answered. The request above was sent
+                    // only to detect when that process becomes reachable.
       throw RequestFailedException.noAnswer(false, "");
     }
     // status() returns the members' addresses as stored in the log. Only why() returns their
@@ -167,9 +168,9 @@ final class ArteryAdmin implements Admin {
   }
 
   /**
-   * Removes a member. If the member is not listed, an earlier removal may still be uncommitted. So
-   * this method waits until the group has committed a configuration without the member, and only
-   * then reports that there is no such member.
+   * Removes a member. If the group's latest configuration does not list the member, an earlier
+   * removal may still be uncommitted. In that case, this method waits until the group has committed
+   * a configuration without the member, and only then reports that there is no such member.
    */
   @Override
   public Membership remove(String id) {
@@ -222,8 +223,8 @@ final class ArteryAdmin implements Admin {
   }
 
   /**
-   * Waits for the result. A read that times out throws, whereas a change reports a timeout in its
-   * outcome.
+   * Waits for the result. This method throws if a read times out. A membership change that times
+   * out completes normally, with an outcome that reports the timeout.
    */
   static <T> T await(CompletionStage<T> answer) {
     try {

@@ -36,8 +36,8 @@ import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to an application, through the Artery address of one of its processes. Runs a small
- * actor system until it is closed.
+ * A connection to an application, through the Artery address of one of its processes. While the
+ * connection is open, it runs a small actor system.
  */
 public final class ArteryConnection implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -63,7 +63,8 @@ public final class ArteryConnection implements AutoCloseable {
 
   /**
    * @param member {@code HOST:PORT} or {@code SYSTEM@HOST:PORT}
-   * @param file the configuration of the application, for TLS; null for the one on the class path
+   * @param file the application's configuration file, which supplies the TLS settings; null to use
+   *     the configuration on the class path
    * @param wait the longest time to wait for an answer
    */
   public static ArteryConnection open(String member, @Nullable Path file, Duration wait) {
@@ -87,7 +88,10 @@ public final class ArteryConnection implements AutoCloseable {
     return parts;
   }
 
-  /** Returns the local address that routes to the member. The member sends its replies there. */
+  /**
+   * Returns the address of the local network interface through which the member is reached. The
+   * member sends its replies to that address.
+   */
   private static InetAddress hostSeenFrom(Matcher member) {
     String host = member.group("host");
     String place = host + ':' + member.group("port");
@@ -140,7 +144,7 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   /**
-   * Asks the process for the status of each of its members.
+   * Asks the process for the status of each group member that it runs.
    *
    * @param member as for {@link #open}
    */
@@ -254,9 +258,9 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   /**
-   * Completes with the groups of the process, or with its real address if its actor system's name
-   * differs from the one in {@code process}. Fails if the process does not answer or does not run
-   * pekko-raft.
+   * Asks the process for its groups, and completes with them. If the address {@code process} has
+   * the wrong actor system name, completes with the correct address instead. Fails if the process
+   * does not answer or does not run pekko-raft.
    */
   private CompletableFuture<Object> first(String process) {
     RemoteAdmin questions = RemoteAdmin.of(system);

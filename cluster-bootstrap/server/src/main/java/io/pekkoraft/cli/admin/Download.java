@@ -103,7 +103,7 @@ public final class Download extends InputStream {
     return this;
   }
 
-  /** Waits for bytes. The buffer is empty only at the end. */
+  /** Waits for more bytes. The returned buffer is empty only at the end of the body. */
   private ByteBuffer next() {
     while (true) {
       ByteBuffer first = buffers.peek();
@@ -141,7 +141,7 @@ public final class Download extends InputStream {
     return count == 0 ? -1 : count;
   }
 
-  /** Returns the next complete line, or null at the end. */
+  /** Returns the next complete line, or null at the end of the body. */
   public @Nullable String line() {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int next = read(); next >= 0; next = read()) {

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * The nodes that a command can contact: those that the user named, and the members discovered
- * through them. Discovered nodes are remembered, so a long command can continue when the named
- * nodes are gone.
+ * through them. Discovered nodes are remembered, so a long-running command can continue when the
+ * named nodes are gone.
  */
 public final class Group {
   private final Duration grace;
@@ -118,7 +118,7 @@ public final class Group {
   /**
    * Treats a node as unreachable if it belongs to a different group than the nodes that the user
    * named. This can happen when a group is reached through a tunnel and its members advertise
-   * loopback addresses.
+   * loopback addresses, which lead to other nodes on this machine.
    */
   private AdminReply<NodeStatus> unlessForeign(AdminReply<NodeStatus> answer) {
     String incarnation = answer.value().map(NodeStatus::groupIncarnation).orElse("");
@@ -140,8 +140,8 @@ public final class Group {
   }
 
   /**
-   * Adds the members that a node reports. A node that has already answered keeps its address,
-   * because its advertised address may be unreachable from this machine.
+   * Adds the members that a node reports. If a member has already answered, the address at which it
+   * answered is kept, because its advertised address may be unreachable from this machine.
    */
   private static void addPeers(Node node, Map<String, Node> byAddress) {
     for (NodeStatus.Peer peer : node.status().orElseThrow().peers()) {

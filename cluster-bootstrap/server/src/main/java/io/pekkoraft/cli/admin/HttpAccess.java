@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The credentials that a command presents to nodes, and the certificate authorities that it trusts.
- * Environment variables name their files. Safe to use from any thread.
+ * They are read from files whose paths are given in environment variables. Safe to use from any
+ * thread.
  */
 public final class HttpAccess {
   /**
@@ -57,7 +58,7 @@ public final class HttpAccess {
     this.variables = variables;
   }
 
-  /** Returns a client for a node, named as {@code host:port} with or without a scheme. */
+  /** Returns a client for the node at {@code host:port}. The address may start with a scheme. */
   public NodeClient node(String address) {
     return new NodeClient(address, this);
   }

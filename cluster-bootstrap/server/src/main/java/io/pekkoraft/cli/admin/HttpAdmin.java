@@ -109,8 +109,8 @@ public record HttpAdmin(NodeClient client) implements Admin {
 
   /**
    * Builds an explanation from {@code /members} and {@code /status}. Only the fields that a health
-   * verdict needs are filled in. The age of the state is zero, because these routes do not report
-   * it.
+   * verdict needs are filled in. The field {@code age} of the status is zero, because these routes
+   * do not report it.
    */
   @Override
   public Explanation report() {

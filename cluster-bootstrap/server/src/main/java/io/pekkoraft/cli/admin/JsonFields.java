@@ -17,7 +17,7 @@ public final class JsonFields {
     this.values = values;
   }
 
-  /** Returns no fields if the text is not a JSON object. */
+  /** Parses a JSON object. If the text is not a JSON object, the result has no fields. */
   public static JsonFields parse(String json) {
     try {
       return of(Json.parse(json));

@@ -23,7 +23,8 @@ public record Membership(List<Entry> members, boolean changing, String autopilot
 
   /**
    * @param address the Artery address; empty if the member has not joined yet
-   * @param progress null unless the leader was asked
+   * @param progress the member's replication progress; null unless the leader reported this
+   *     membership
    */
   public record Entry(String id, Part part, String address, @Nullable Progress progress) {}
 

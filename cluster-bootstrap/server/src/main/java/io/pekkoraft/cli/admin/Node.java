@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 /**
  * A node of a group, with its answer to a {@link Survey}.
  *
- * @param id empty as long as only its address is known
+ * @param id the node's id; empty as long as only the node's address is known
  * @param named true if the user named the node, false if it was discovered through another member
  * @param status empty if the status request has not succeeded
  * @param failure the reason why the status is empty
@@ -40,7 +40,7 @@ public record Node(
     return status.filter(what).isPresent();
   }
 
-  /** Returns the connection to a node that is asked over HTTP. */
+  /** Returns the node's HTTP client. Call this only for a node that is contacted over HTTP. */
   public NodeClient client() {
     return ((HttpAdmin) admin).client();
   }

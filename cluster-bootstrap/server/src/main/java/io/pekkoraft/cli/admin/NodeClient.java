@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests to one node over HTTP or HTTPS. Safe to use from any thread. */
 public final class NodeClient {
-  /** The request timeout. It exceeds the server's default timeout of five seconds. */
+  /**
+   * The request timeout. It is longer than the server's default timeout of five seconds, so that
+   * the server can report its own timeout first.
+   */
   public static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private static final Pattern NAMED = Pattern.compile("(?i)(?:(https?)://)?([^/@?#\\s]+)/?");
@@ -40,7 +43,8 @@ public final class NodeClient {
   private final HttpClient client;
 
   /**
-   * Uses the token and the certificates from the files that the environment variables name.
+   * Creates a client that reads its token and certificates from files, whose paths are given in
+   * environment variables (see {@link HttpAccess}).
    *
    * @param node {@code host:port}, with or without {@code http://} or {@code https://}
    */
@@ -195,7 +199,7 @@ public final class NodeClient {
       for (String line = body.line(); line != null; line = body.line()) {
         int tab = line.indexOf('\t');
         String key = URLDecoder.decode(line.substring(0, tab), UTF_8);
-        if (key.startsWith(prefix)) { // An older node ignores the parameter.
+        if (key.startsWith(prefix)) { // An older node also sends keys without the prefix.
           consumer.accept(key, Base64.getDecoder().decode(line.substring(tab + 1)));
         }
       }

@@ -40,7 +40,7 @@ public final class ProcessGroups {
 
   /**
    * Extra time for a process to send its inventory (its groups and journal partitions). The process
-   * may first wait this long for its journal.
+   * may wait this long for its journal before it answers.
    */
   private static final Duration INVENTORY_DELAY = Duration.ofSeconds(1);
 
@@ -77,7 +77,8 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns the name of the application's group, if it has just one beside the coordination group.
+   * Returns the name of the process's only group, not counting the coordination group. Returns
+   * empty unless there is exactly one.
    */
   public Optional<String> only() {
     return names.names().size() == 1 ? Optional.of(names.names().get(0)) : Optional.empty();
@@ -104,8 +105,8 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns the process's groups and all journal partitions, including those placed on other nodes,
-   * by name.
+   * Returns a map from name to group. It has the process's groups and all journal partitions,
+   * including those placed on other nodes.
    */
   public Map<String, Group> all() {
     Map<String, Group> groups = new LinkedHashMap<>();
@@ -137,8 +138,9 @@ public final class ProcessGroups {
   public ApplicationGroups ofApplication() {
     Duration timeout = Collections.min(List.of(maxTimeout, grace.plus(INVENTORY_DELAY)));
     BackupSurvey survey = await(BackupSurvey.from(RemoteAdmin.of(system), process, timeout));
-    // A process that runs release 0.3.0 sends no inventory. If there are such processes, ask the
-    // members of one of this process's groups which groups they run.
+    // A process that runs release 0.3.0 sends no inventory. If there are such processes, find their
+    // groups in another way: pick one group of this process, and ask each of its members which
+    // groups the member's process runs.
     List<String> own = List.copyOf(unplaced().keySet());
     Map<String, List<Node>> holders =
         survey.older().isEmpty() ? new TreeMap<>() : holdersAmong(own.get(own.size() - 1));
@@ -163,9 +165,9 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns the processes that belong to other installations. The survey can reach such a process
-   * if it has taken over the address of a former member. Its groups have the same names as this
-   * process's groups, but different identities.
+   * Returns the processes that belong to another installation of the application. The survey can
+   * reach such a process if it has taken over the address of a former member. Its groups have the
+   * same names as this process's groups, but different identities.
    */
   private Set<String> foreignIn(BackupSurvey survey) {
     Set<String> same = new HashSet<>();
@@ -206,8 +208,8 @@ public final class ProcessGroups {
   }
 
   /**
-   * Returns the groups that every member process should run. If the process runs release 0.3.0,
-   * returns all its groups.
+   * Returns the groups that should run in every process that has members. If the contacted process
+   * runs release 0.3.0, returns all its groups.
    */
   public Set<String> meantForAll() {
     return inventory() instanceof RemoteAnswer.Inventory
@@ -251,7 +253,8 @@ public final class ProcessGroups {
   }
 
   /**
-   * Asks the members of a group which groups their processes run. Returns the nodes by group name.
+   * Asks the members of a group which groups their processes run. Returns a map from each reported
+   * group to the nodes that run it.
    */
   private Map<String, List<Node>> holdersAmong(String group) {
     Map<String, List<Node>> holders = new TreeMap<>();

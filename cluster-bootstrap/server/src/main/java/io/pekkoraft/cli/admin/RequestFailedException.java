@@ -100,8 +100,8 @@ public final class RequestFailedException extends RuntimeException {
   }
 
   /**
-   * Returns this failure, with {@link #done} adjusted for an earlier failed attempt that may have
-   * taken effect.
+   * Combines this failure with that of an earlier attempt. If the earlier attempt may have taken
+   * effect, {@link #done} of the result says so.
    */
   public RequestFailedException after(@Nullable RequestFailedException earlier) {
     return earlier != null && (earlier.mayBeDone() || done.equals(MembersResponse.NOT_DONE))

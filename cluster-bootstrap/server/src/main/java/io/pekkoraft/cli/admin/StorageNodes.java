@@ -48,7 +48,10 @@ public final class StorageNodes {
         deadline);
   }
 
-  /** Waits until {@code next} is a storage node, or {@code old} has no replicas. */
+  /**
+   * Waits until the node {@code next}, which replaces {@code old}, is a storage node. Also returns
+   * as soon as {@code old} has no replicas.
+   */
   public void awaitSuccessor(String old, String next, Deadline deadline) {
     do {
       PlacementTable table = update(UnaryOperator.identity(), deadline);

@@ -53,7 +53,8 @@ public record Survey(List<Node> nodes) {
   }
 
   /**
-   * Returns the id of the node that claims leadership in the highest term; empty if there is none.
+   * Returns the id of the node that claims to lead; empty if there is none. If several nodes claim
+   * it, the one with the highest term counts.
    */
   public String leader() {
     return statuses().stream()
@@ -97,7 +98,7 @@ public record Survey(List<Node> nodes) {
 
   /**
    * Returns the group's health as one member judges it, preferably the leader. If that member
-   * cannot report the health, it is computed here by the rules that members use.
+   * cannot report the health, this method computes the health by the same rules as a member would.
    */
   public Health health() {
     if (answering().isEmpty()) {

@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of the tool's own actor system. Only transport settings are taken from the
- * application's configuration, so the tool never starts a node, whatever is on its class path.
+ * The configuration of the actor system that the command-line tool runs. Only transport settings
+ * are taken from the application's configuration, so the tool never starts a node, whatever is on
+ * its class path.
  */
 final class ToolSettings {
   private static final String TRANSPORT = "pekko.remote.artery.transport";
@@ -51,7 +52,7 @@ final class ToolSettings {
 
   /**
    * @param file the application's configuration; null for the one that the application would load
-   * @param here the local address that routes to the members
+   * @param here the address of the local network interface through which the members are reached
    * @param protocol the protocol name in the member's address; null for the configured one
    * @throws IllegalArgumentException if a setting that the tool needs cannot be read
    */
@@ -98,7 +99,8 @@ final class ToolSettings {
       return plain;
     }
     Config secured = plain.withFallback(application.withOnlyPath(SSL).resolve());
-    // With host name verification, members must connect back to the name in the certificate.
+    // With host name verification, members must connect back to the host name in the tool's
+    // certificate. So use the application's host name if it resolves to this machine.
     Config host = application.withOnlyPath(HOST);
     return host.isResolved() && isNameOf(host.getString(HOST), here)
         ? secured.withFallback(host)

@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * The standard streams and environment variables of a command. Any output line can contain stored
- * text with control characters, so every line is passed through {@link Printable}. Thread-safe.
+ * The standard streams and environment variables of a command. Output may quote stored data that
+ * contains control characters, so every line is passed through {@link Printable}. Thread-safe.
  */
 public final class Console {
   /**
@@ -114,14 +114,14 @@ public final class Console {
   }
 
   /**
-   * Reports a failure with {@code verdict}, such as "not done", as its prefix, and returns {@link
-   * Subcommand#NOT_DONE}.
+   * Reports a failure, and returns {@link Subcommand#NOT_DONE}. The message starts with {@code
+   * verdict}, which is a phrase such as "not done".
    */
   public synchronized int fail(String verdict, RequestFailedException failure) {
     return fail(failure, List.of(verdict + ": " + failure.detail()));
   }
 
-  /** Reports a failure as JSON with {@code --json}, and as the given lines otherwise. */
+  /** Prints the failure as JSON if {@code --json} is given, and prints the lines otherwise. */
   public synchronized int fail(RequestFailedException failure, List<String> lines) {
     if (json) {
       result(failure.fields(), List.of());

@@ -39,7 +39,7 @@ public final class Launcher {
         run(command, new Console(System.getenv(), System.in, System.out, System.err), arguments));
   }
 
-  /** Returns the exit code. */
+  /** Runs a command and returns its exit code. */
   public static int run(Object command, Console console, String... arguments) {
     CommandLine line = parser(command);
     line.setOut(new PrintWriter(console.out(), true, UTF_8));
@@ -107,7 +107,7 @@ public final class Launcher {
     CommandLine line =
         new CommandLine(command)
             .registerConverter(Duration.class, Launcher::duration)
-            .setExpandAtFiles(false) // A key may begin with @.
+            .setExpandAtFiles(false) // An argument such as a map key may begin with @.
             .setOverwrittenOptionsAllowed(true)
             .setAllowSubcommandsAsOptionParameters(true)
             .setCaseInsensitiveEnumValuesAllowed(true)

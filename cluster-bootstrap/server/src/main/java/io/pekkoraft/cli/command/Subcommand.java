@@ -26,16 +26,18 @@ public abstract class Subcommand {
   /**
    * Does the work, and returns the exit code.
    *
-   * @throws RequestFailedException for the exit code {@link #NOT_DONE}
-   * @throws IllegalArgumentException for {@link #WRONG_USE}
-   * @throws IOException for {@link #WRONG_USE}, if a file that the user named cannot be used
+   * @throws RequestFailedException if a request fails; the exit code is then {@link #NOT_DONE}
+   * @throws IllegalArgumentException if an argument is wrong; the exit code is then {@link
+   *     #WRONG_USE}
+   * @throws IOException if a file that the user named cannot be used; the exit code is then {@link
+   *     #WRONG_USE}
    */
   protected abstract int run(Console console) throws IOException, InterruptedException;
 
   /**
-   * Returns whether standard output carries the user's data, so that a failure has to go to
-   * standard error. Otherwise a failure is printed on standard output, where scripts may read it as
-   * the command's result.
+   * Returns whether the command prints the user's data on standard output. If it does, a failure is
+   * printed on standard error. Otherwise a failure is printed on standard output, where scripts may
+   * read it as the command's result.
    */
   protected boolean printsData() {
     return false;

@@ -47,8 +47,8 @@ public final class ChildNode {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx" + maxHeap,
             "-XX:+ExitOnOutOfMemoryError",
-            // Several short-lived JVMs share one machine, where the optimizing compiler would
-            // take CPU time from the nodes.
+            // Turn off the optimizing JIT compiler. Several short-lived JVMs share one machine, and
+            // compiling would take CPU time from the nodes.
             "-XX:TieredStopAtLevel=1",
             collector(),
             // JDK 24 and later warn about Pekko's use of Unsafe; older ones ignore the property.
@@ -86,8 +86,9 @@ public final class ChildNode {
   }
 
   /**
-   * Returns the option for this process's garbage collector. The child must use the same one,
-   * because a JVM refuses to start if two are selected.
+   * Returns the JVM option that selects this process's garbage collector. The child may inherit
+   * that option through the environment. It must not be given a different one as well, because a
+   * JVM refuses to start if two collectors are selected.
    */
   private static String collector() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()

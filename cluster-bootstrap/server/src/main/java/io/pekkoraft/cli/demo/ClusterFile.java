@@ -71,16 +71,17 @@ public final class ClusterFile {
   }
 
   /**
-   * Returns the nodes that the file lists, or an empty list if no node has data. A new group must
-   * not inherit the old list, because the group waits for every listed node before it forms.
+   * Returns the nodes that the file lists. If no node has data, a new group will be formed, and
+   * this returns an empty list. The new group must not inherit the old list, because it would wait
+   * for every listed node before it forms.
    */
   private static List<Entry> present(Path file) throws IOException {
     return Files.isReadable(file) && DataFiles.exist(directory(file)) ? entries(file) : List.of();
   }
 
   /**
-   * Writes the file. If any node has data, the file keeps the nodes that joined later, and keeps
-   * each node's witness flag.
+   * Writes the file. If any node has data, the file keeps the nodes that have joined the existing
+   * group, and keeps each node's witness flag.
    *
    * @param basePort the first node's remoting port; the other nodes use the following ports
    * @param baseHttpPort the first node's HTTP port; the other nodes use the following ports
@@ -103,7 +104,7 @@ public final class ClusterFile {
   static void add(Path file, String id, boolean witness) throws IOException {
     List<Entry> unusedYet = entries(file); // validates the file before a lock file is created
     try (FileChannel lock = FileChannel.open(file.resolveSibling(NAME + ".lock"), CREATE, WRITE)) {
-      FileLock unused = lock.lock(); // until the channel is closed
+      FileLock unused = lock.lock(); // held until the channel is closed
       addWhileLocked(file, id, witness);
     }
   }

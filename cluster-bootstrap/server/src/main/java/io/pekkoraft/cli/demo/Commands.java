@@ -3,7 +3,8 @@ package io.pekkoraft.cli.demo;
 import java.nio.file.Path;
 
 /**
- * The commands that the demo suggests to the user, adapted to the running cluster.
+ * The commands that the demo suggests to the user, with the path of the cluster's directory if that
+ * is not the default.
  *
  * @param data the cluster's directory
  */

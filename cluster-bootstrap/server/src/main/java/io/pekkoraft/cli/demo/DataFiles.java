@@ -68,8 +68,8 @@ final class DataFiles {
   }
 
   /**
-   * Locks a directory and its subdirectories, because another tool may hold the lock of a
-   * subdirectory only.
+   * Locks a directory and its subdirectories, because another tool may have locked a subdirectory
+   * without locking its parent.
    */
   private static void lock(Path node, List<DirectoryStorage> locked) throws IOException {
     for (Path file : all(node)) {

@@ -42,7 +42,8 @@ final class DemoCluster {
   private final List<ChildNode> ended = new ArrayList<>();
 
   /**
-   * The nodes that were found not to be members when the group first had a leader after the start.
+   * The nodes that this program started, but that the group's first leader in this run did not list
+   * as members.
    */
   private final List<ChildNode> outsiders = new ArrayList<>();
 
@@ -56,7 +57,7 @@ final class DemoCluster {
     this.commands = new Commands(options.data);
   }
 
-  /** Returns the exit code. */
+  /** Runs the cluster until shutdown, and returns the exit code. */
   int run() throws IOException, InterruptedException {
     Path file = options.data.resolve(ClusterFile.NAME);
     int count = options.fresh ? options.nodes : ClusterFile.nodes(file, options.nodes).size();
@@ -110,8 +111,8 @@ final class DemoCluster {
   /**
    * Returns true once all running members agree on a leader, and false if all nodes have exited or
    * shutdown has begun. It is normal for a node to exit if it was removed from the group and has
-   * lost its data. An exit is therefore reported only after a leader has had time to say whether
-   * the node is still a member.
+   * lost its data. So before it reports an exit, this method waits a limited time for a leader,
+   * which can say whether the node is still a member.
    */
   private boolean awaitLeader(Map<String, NodeClient> clients) throws InterruptedException {
     long start = System.nanoTime();
@@ -169,7 +170,7 @@ final class DemoCluster {
     return Group.of(clients, NodeClient.TIMEOUT).survey();
   }
 
-  /** Returns 0 if the node does not answer. */
+  /** Returns the node's process id, or 0 if the node does not answer. */
   private static long pid(Survey statuses, String id) {
     return statuses.status(id).map(NodeStatus::pid).orElse(0L);
   }
@@ -183,7 +184,10 @@ final class DemoCluster {
             .allMatch(node -> node.says(status -> status.leader().equals(leader)));
   }
 
-  /** Reports changes until shutdown. The file is read in each round, because nodes may join. */
+  /**
+   * Reports changes of the nodes' roles, and exits of nodes, until shutdown. The cluster's
+   * configuration file is read again for each poll, because nodes may join.
+   */
   private int watch(Path file) throws IOException, InterruptedException {
     while (!pause()) {
       Survey statuses = survey(ClusterFile.read(file));

@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Adds a node to the cluster file of {@code bin/run-cluster}, and starts the node. The arguments
- * are the file and the node's id. The id must also be set in the environment.
+ * Adds a node to the configuration file that {@code bin/run-cluster} has written, and starts the
+ * node. The arguments are the file and the node's id. The id must also be set in the environment
+ * variable {@code PEKKO_RAFT_NODE_ID}.
  */
 public final class DemoJoiningNode {
   private static final int WRONG_USE = 2;

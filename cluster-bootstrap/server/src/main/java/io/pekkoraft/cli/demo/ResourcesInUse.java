@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Finds the data directories and ports of a demo cluster that another process is using.
+ * Finds the data directories and ports that a demo cluster needs, but that another process is
+ * using.
  *
  * @param what descriptions of the directories and ports that are in use
  * @param nodes the nodes that use them and answered a status request

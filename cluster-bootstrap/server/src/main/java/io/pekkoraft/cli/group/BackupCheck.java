@@ -14,14 +14,16 @@ import java.util.Map;
 /**
  * {@code raft backup --verify}, which reads a backup in the same way as a restore does.
  *
- * <p>The tool cannot open RocksDB files, so it only checks their hashes. That is enough, because
- * the member that wrote the backup opened the files successfully before it computed those hashes.
+ * <p>The command-line tool cannot open the RocksDB files in a backup, so it only checks their
+ * hashes. That is enough, because the member that wrote the backup opened the files successfully
+ * before it computed those hashes.
  */
 final class BackupCheck {
   private BackupCheck() {}
 
   /**
-   * Returns the exit code. The check also fails if a restore would have to skip the newest backup.
+   * Checks the backups at {@code path}, and returns the exit code. The check fails if nothing can
+   * be restored, and also if a restore would have to skip the newest backup and use an older one.
    */
   static int run(Console console, Path path) {
     List<String> passedOver = new ArrayList<>();

@@ -134,7 +134,10 @@ public final class BackupCommand extends GroupCommand {
     return DONE;
   }
 
-  /** Fetches a backup of the server's only group over HTTP, and writes it as a backup set. */
+  /**
+   * Fetches a backup of the server's only group over HTTP, and writes it as a backup set (a
+   * directory with the backup and a manifest).
+   */
   private int saveSet(Console console, Group group) throws IOException {
     BackupSets sets = BackupSets.in(file);
     Instant time = Instant.now().truncatedTo(ChronoUnit.SECONDS);
@@ -248,7 +251,7 @@ public final class BackupCommand extends GroupCommand {
     if (stale) {
       console.say("It is possibly stale: no majority has confirmed that it holds all writes.");
     } else if (!node.says(NodeStatus::leads)) {
-      console.say("It is of a member that does not lead: later writes may be missing.");
+      console.say("It is a backup of a member that does not lead: later writes may be missing.");
       console.note(
           "Writes that were confirmed before the backup began are missing only if that member runs"
               + " an older build.");

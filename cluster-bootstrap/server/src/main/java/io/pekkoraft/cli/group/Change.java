@@ -32,12 +32,15 @@ import org.jspecify.annotations.Nullable;
  * Changes the members or the leader of one or more groups, and retries until the change succeeds,
  * is refused or times out.
  *
- * <p>The requests name the desired state, so they are safe to repeat without an idempotency key. A
- * key would even do harm. Looking it up needs a working state machine, but the operator may want to
- * replace the leader precisely because its state machine has failed.
+ * <p>The requests name the desired state, so they are safe to repeat without an idempotency key.
+ * Such a key would even do harm, because the leader needs a working state machine to look it up.
+ * The operator may want to replace the leader precisely because its state machine has failed.
  */
 final class Change {
-  /** The placeholder name for the group of a single-group command. The output omits it. */
+  /**
+   * The name that stands for the group if a command changes only one. The output then shows no
+   * group name.
+   */
   static final String UNNAMED = "";
 
   private final Console console;
@@ -118,8 +121,8 @@ final class Change {
         "",
         (group, node, mayBeDone) -> {
           Set<String> formerLeaders = formerByGroup.computeIfAbsent(group, any -> new HashSet<>());
-          // If the user named no target and an earlier attempt got no answer, any new leader means
-          // that the attempt succeeded.
+          // If the user named no new leader and an earlier attempt got no answer, any change of
+          // leader counts as the success of that attempt.
           boolean isWanted =
               to.isEmpty() ? mayBeDone && !formerLeaders.contains(node.id()) : to.equals(node.id());
           boolean leadsAlready = isWanted && node.says(NodeStatus::leads);
@@ -151,7 +154,8 @@ final class Change {
    * Retries the attempt in all groups. Each round makes one attempt in every unfinished group, so a
    * group without a leader does not keep the others waiting until the deadline.
    *
-   * @param newcomer the member whose progress is shown; empty for none
+   * @param newcomer the id of a member that is being added, whose replication progress is shown;
+   *     empty if there is none
    * @param whenDone gets the result of each group, and returns the exit code
    */
   private <T> int until(
@@ -219,8 +223,9 @@ final class Change {
           return true;
         } catch (RequestFailedException failed) {
           failure = explained(failed, node).after(failure);
-          // The leader may forbid requests from other machines, so try the other members too. A
-          // member that runs on this machine accepts the request and forwards it.
+          // Try the next member if this one did not answer, or if it forbids requests from other
+          // machines. A member that runs on this machine accepts the request and forwards it to the
+          // leader.
           if (!failed.is("Forbidden") && !failed.is(RequestFailedException.NO_ANSWER)) {
             break;
           }

@@ -29,7 +29,7 @@ abstract class GroupCommand extends Subcommand {
       paramLabel = "HOST:PORT",
       description =
           "Ask an application that embeds groups, at the Artery address of any member"
-              + " (pekko.remote.artery.canonical). It needs no HTTP.")
+              + " (pekko.remote.artery.canonical). The application needs no HTTP server.")
   String member = "";
 
   @Option(
@@ -81,8 +81,9 @@ abstract class GroupCommand extends Subcommand {
   }
 
   /**
-   * Runs if the process has several groups, and the user has named none of them. The default uses
-   * the first group, so every command that works with {@code --member} must override it.
+   * Runs if the process has several groups, and the user has named none of them. The default
+   * implementation covers only the first group, so every command that supports {@code --member}
+   * must override this method.
    */
   int runWithSeveral(Console console, ProcessGroups groups) throws IOException {
     return run(console, groups.one(""));
@@ -107,8 +108,9 @@ abstract class GroupCommand extends Subcommand {
   }
 
   /**
-   * Returns whether the nodes were given as a list or through the environment. Release 0.2.0
-   * supported neither way, so in these cases the output may differ from the output of that release.
+   * Returns whether the nodes' HTTP addresses were given as a list or in an environment variable.
+   * Release 0.2.0 supported neither, so in these cases the output need not be compatible with that
+   * release.
    */
   boolean isAddressList(Console console) {
     return member.isEmpty() && !nodes.isOneNode() && !nodes.addresses(console).isEmpty();

@@ -14,7 +14,7 @@ import java.util.function.Function;
 /**
  * The result of a read-only command, ready to be printed.
  *
- * @param isGood whether the exit code is 0
+ * @param isGood whether the command should exit with code 0
  */
 record GroupView(Map<String, ?> json, List<String> lines, boolean isGood) {
 
@@ -47,7 +47,7 @@ record GroupView(Map<String, ?> json, List<String> lines, boolean isGood) {
     return new GroupView(json, lines, views.values().stream().allMatch(GroupView::isGood));
   }
 
-  /** Returns the exit code. */
+  /** Prints the result and returns the exit code. */
   int print(Console console) {
     console.result(json, lines);
     return isGood ? Subcommand.DONE : Subcommand.NOT_DONE;

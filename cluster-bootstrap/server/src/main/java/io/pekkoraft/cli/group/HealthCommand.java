@@ -53,7 +53,7 @@ public final class HealthCommand extends GroupCommand {
 
   /**
    * Prints the health of several groups. The first line and the JSON have the same format as for a
-   * single group, and use the worst group's headline.
+   * single group. Their headline is that of the least healthy group.
    */
   static int report(Console console, Map<String, Health> groups, NodesHealth nodes) {
     List<Map.Entry<String, Health>> worstFirst = new ArrayList<>(groups.entrySet());
@@ -83,8 +83,8 @@ public final class HealthCommand extends GroupCommand {
   }
 
   /**
-   * Prints the overall health, which is the worse of the groups' health and the nodes' health. The
-   * nodes' problems and the lines about each group follow.
+   * Prints the overall health, which is the worse of the groups' health and the nodes' health. Then
+   * prints the nodes' problems and the lines about each group.
    */
   private static int print(
       Console console,
@@ -104,7 +104,7 @@ public final class HealthCommand extends GroupCommand {
 
     problems.addAll(groups.problems());
     Map<String, Object> json = new Health(verdict, problems).fields();
-    json.put("writable", groups.verdict().writable()); // Healthy nodes can still write.
+    json.put("writable", groups.verdict().writable()); // A failing node does not stop the others.
     json.putAll(moreFields);
     if (!nodes.rows().isEmpty()) {
       json.put("nodes", nodes.fields());

@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
     name = "incident",
     description = {
       "Draw the messages that the members have exchanged lately.",
-      "It fetches the records of all members over HTTP, and writes them and the picture into a new"
-          + " directory."
+      "It fetches the flight records of all members over HTTP, and writes them and the picture into"
+          + " a new directory."
     },
     footer = {"  raft incident", "  raft incident a.record b.record c.record"})
 public final class IncidentCommand extends GroupCommand {
@@ -55,8 +55,8 @@ public final class IncidentCommand extends GroupCommand {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "Draw these files instead of fetching records. An application gets their content from"
-              + " RaftGroup.record().")
+          "Draw the records in these files instead of fetching any. An application gets a record"
+              + " from RaftGroup.record().")
   List<Path> files = new ArrayList<>();
 
   @Override

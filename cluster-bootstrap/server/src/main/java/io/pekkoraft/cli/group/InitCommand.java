@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "init",
     description = {
-      "Form new groups on nodes that are set to join (pekko-raft.node.join).",
+      "Form new groups on nodes that are configured to wait and join a group"
+          + " (pekko-raft.node.join).",
       "It lists the groups that the nodes are waiting to join, and asks for confirmation before"
           + " it forms them. Run it by hand at the first start, and never from a script that"
           + " runs again: after a loss of disks it would form empty groups."
