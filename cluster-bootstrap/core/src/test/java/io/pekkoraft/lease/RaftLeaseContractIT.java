@@ -51,8 +51,8 @@ class RaftLeaseContractIT extends LeaseContract {
   }
 
   /**
-   * The left side is the first system, and the right side is the second. The third system is never
-   * cut off.
+   * Maps the contract's two sides to actor systems: {@code LEFT} is the first system, and {@code
+   * RIGHT} is the second. The third system is never cut off.
    */
   private static final class Harness implements LeaseHarness {
     private final Set<Side> cutOff = EnumSet.noneOf(Side.class);

@@ -193,7 +193,8 @@ class RaftLeaseTest {
   }
 
   @Test
-  void an_early_loss_is_reported_after_the_grant_callbacks_have_run() throws Exception {
+  void a_loss_that_overtakes_the_grant_is_reported_after_the_grant_callbacks_have_run()
+      throws Exception {
     RaftLease lasting =
         lease("heartbeat-timeout = 10m, heartbeat-interval = 1s, lease-operation-timeout = 60s");
     CompletableFuture<Boolean> lost = new CompletableFuture<>();

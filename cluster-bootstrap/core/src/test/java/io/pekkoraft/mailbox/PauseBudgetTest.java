@@ -53,7 +53,7 @@ class PauseBudgetTest {
   }
 
   @Test
-  void the_garbage_at_the_start_of_a_pause_counts_as_free() {
+  void garbage_in_the_heap_at_the_start_of_a_pause_counts_as_free_space() {
     pauseWith(95);
     budget.onArrival();
     assertThat(isSpentWith(20)).isFalse();
@@ -61,7 +61,7 @@ class PauseBudgetTest {
   }
 
   @Test
-  void heap_growth_does_not_end_a_pause_if_no_message_has_arrived() {
+  void heap_growth_does_not_spend_the_budget_if_no_message_has_arrived_during_the_pause() {
     budget.onArrival();
     pauseWith(10);
     assertThat(isSpentWith(99)).isFalse();

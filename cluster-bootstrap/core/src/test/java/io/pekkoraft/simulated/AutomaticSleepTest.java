@@ -23,7 +23,7 @@ final class AutomaticSleepTest extends SleepFixture {
     return start(kit("pekko-raft.sleep.after = auto"));
   }
 
-  /** Starts further groups, until each process has this many. */
+  /** Starts further groups, until each process runs {@code count} groups. */
   private void growTo(int count) {
     growTo(count, cluster().names());
   }
@@ -64,7 +64,7 @@ final class AutomaticSleepTest extends SleepFixture {
   }
 
   @Test
-  void a_group_whose_lease_was_checked_stays_awake_when_many_groups_are_added() {
+  void a_group_whose_leader_lease_was_checked_stays_awake_when_many_groups_are_added() {
     ApplicationCluster cluster = startAlone();
     assertThat(holdsLease()).isTrue();
 
@@ -109,7 +109,7 @@ final class AutomaticSleepTest extends SleepFixture {
   }
 
   @Test
-  void a_sole_member_without_direct_connections_keeps_its_lease() {
+  void a_sole_member_keeps_its_lease_among_many_groups_if_direct_tcp_connections_are_disabled() {
     ApplicationCluster cluster =
         start(kit("pekko-raft { sleep.after = auto, lane.enabled = off }").processes(1));
     growTo(FEW + 1);
@@ -119,7 +119,7 @@ final class AutomaticSleepTest extends SleepFixture {
   }
 
   @Test
-  void time_spent_waiting_in_a_lease_check_counts_against_the_lease() {
+  void the_time_for_which_a_lease_check_blocks_is_subtracted_from_the_remaining_lease() {
     Leadership until400 = new Leadership(1, 0, false, 400, 0);
 
     assertThat(until400.shown(() -> 49).holds(350)).isTrue();

@@ -99,7 +99,7 @@ class DelayedPollRoundsTest {
   }
 
   @Test
-  void sleeping_clients_fail_over_while_others_wake_one_after_another() {
+  void idle_clients_fail_over_while_other_idle_clients_become_active_one_after_another() {
     try (Tallies tallies = new Tallies(kit -> kit.config("d", "pekko-raft.sleep.clients = on"))) {
       List<DistantGroup> first = readyClients(tallies, MANY);
       Iterator<DistantGroup> later = readyClients(tallies, MANY).iterator();

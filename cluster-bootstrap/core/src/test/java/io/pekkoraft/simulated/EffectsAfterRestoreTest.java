@@ -53,7 +53,7 @@ final class EffectsAfterRestoreTest {
   }
 
   @Test
-  void the_first_effect_of_each_epoch_has_its_own_id_even_if_the_leader_fails_at_once(
+  void the_first_effect_after_each_restore_has_a_new_id_even_if_the_leader_crashes_at_once(
       @TempDir Path files) {
     var kit =
         ApplicationTestKit.of(

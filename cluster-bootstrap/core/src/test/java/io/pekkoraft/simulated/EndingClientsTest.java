@@ -81,8 +81,8 @@ class EndingClientsTest {
   }
 
   /**
-   * The command is sent after 0, 1, 3 and 7 s. Without keep-alives, the session would expire before
-   * the last attempt.
+   * The leader is busy for 4 s, so the client sends the command after 0, 1, 3 and 7 s. Without
+   * keep-alives, the session would expire before the last attempt.
    */
   @Test
   void a_closed_client_keeps_a_session_alive_while_its_command_is_pending() {

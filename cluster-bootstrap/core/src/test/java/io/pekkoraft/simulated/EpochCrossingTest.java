@@ -50,7 +50,7 @@ class EpochCrossingTest {
   }
 
   @Test
-  void a_pending_command_with_a_key_is_not_retried_after_a_restore() {
+  void a_pending_command_with_an_idempotency_key_is_not_retried_after_a_restore() {
     try (Tallies tallies = new Tallies()) {
       ApplicationCluster cluster = tallies.cluster;
       DistantGroup client = tallies.client();
@@ -79,7 +79,7 @@ class EpochCrossingTest {
   }
 
   @Test
-  void a_client_says_what_to_do_after_a_restore_was_undone() {
+  void a_client_advises_a_restart_if_the_group_returns_to_its_data_from_before_a_restore() {
     try (Tallies tallies = new Tallies()) {
       ApplicationCluster cluster = tallies.cluster;
       DistantGroup client = tallies.client();

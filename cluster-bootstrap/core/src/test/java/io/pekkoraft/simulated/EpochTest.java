@@ -27,7 +27,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests clients that keep running while their group enters a new epoch, which reuses log indexes.
+ * Tests clients that keep running while their group enters a new epoch. The new epoch reuses the
+ * log indexes of the old one.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -113,7 +114,7 @@ class EpochTest {
   }
 
   @Test
-  void a_pending_command_with_a_key_is_not_applied_again_in_a_new_epoch() {
+  void a_pending_command_with_an_idempotency_key_is_not_applied_again_in_a_new_epoch() {
     DistantGroup client = tallies.client();
     assertThat(count(add(client))).isEqualTo(1);
     tallies
@@ -137,7 +138,7 @@ class EpochTest {
   }
 
   @Test
-  void a_keyed_command_is_applied_in_the_new_epoch_if_the_old_epoch_never_received_it() {
+  void a_command_with_an_idempotency_key_is_applied_in_the_new_epoch_if_the_old_one_never_got_it() {
     DistantGroup client = tallies.client();
     assertThat(count(add(client))).isEqualTo(1);
     tallies.cluster.pause("d");

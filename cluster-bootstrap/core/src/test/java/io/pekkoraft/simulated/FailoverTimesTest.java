@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member that seems merely slow gets extra time before the others start an election. That
- * allowance must not delay the election when the member has really failed.
+ * A member that seems merely slow gets extra time before the others start an election. That extra
+ * time must not delay the election when the member has really failed.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

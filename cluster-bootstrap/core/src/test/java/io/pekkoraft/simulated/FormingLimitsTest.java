@@ -100,7 +100,7 @@ class FormingLimitsTest {
   }
 
   @Test
-  void an_unformed_new_group_blocks_readiness_only_if_the_process_has_no_data() {
+  void an_added_group_that_is_not_formed_yet_blocks_readiness_only_if_the_process_has_no_data() {
     formThree();
     String added = "pekko-raft.coordination.start = at-once\n";
     for (String id : FOUNDERS) {
@@ -120,8 +120,8 @@ class FormingLimitsTest {
   }
 
   /**
-   * The member is meant to rejoin here, because an operator brings a removed member back by
-   * starting it with {@code node.join} on an empty disk.
+   * It is intended that the wiped member rejoins. Starting a removed member on an empty disk with
+   * {@code node.join} is how an operator brings it back.
    */
   @Test
   void a_removed_founder_rejoins_only_after_its_disk_is_wiped() {

@@ -98,7 +98,7 @@ class FormingTest {
   }
 
   @Test
-  void with_join_one_call_of_form_creates_all_groups_and_wiped_founders_do_not_form_them_again() {
+  void founders_set_to_join_form_all_groups_on_one_call_and_do_not_form_them_again_when_wiped() {
     startFounders(JOIN + "pekko-raft.coordination.start = at-once\n");
     assertThatAllWait(FOUNDERS);
 
@@ -171,7 +171,7 @@ class FormingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
-  void a_founder_may_restart_after_any_message_of_the_formation(int messages) {
+  void the_group_forms_even_if_a_founder_restarts_at_any_step_of_the_formation(int messages) {
     startFounders(JOIN);
     group.elapse(2);
     AtomicInteger sent = new AtomicInteger();
@@ -306,7 +306,7 @@ class FormingTest {
 
   /**
    * The group cannot go on, because the only founder that still has its log cannot know whether the
-   * other two committed entries without it.
+   * other two founders committed any entries without it.
    */
   @Test
   void a_new_group_reports_the_loss_of_most_logs_and_can_be_formed_again() {

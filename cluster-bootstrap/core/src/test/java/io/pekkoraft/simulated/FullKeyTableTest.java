@@ -19,8 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The idempotency tables of the members a, b and c are limited to 2, 3 and 4 MiB. The reply to the
- * command "large" takes 1 MiB.
+ * The members a, b and c configure limits of 2, 3 and 4 MiB for the table of idempotency keys. The
+ * leader's limit takes effect when the leader writes it to the log. The reply to the command
+ * "large" takes 1 MiB.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -69,7 +70,9 @@ class FullKeyTableTest {
     try (Tallies tallies = start("")) {
       assertThat(count(once(tallies, "b", "first", "add"))).isEqualTo(1);
       assertThat(keys(tallies, "b").limit())
-          .as("the default limit, because the configured one is not written before it is needed")
+          .as(
+              "the default limit, because the configured one is not put into the log before it is"
+                  + " needed")
           .isEqualTo(64 * MIB);
       once(tallies, "b", "x", "large");
       once(tallies, "b", "y", "large");

@@ -204,7 +204,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_handle_at_a_removed_member_reports_the_removal_at_once() {
+  void a_request_through_a_removed_member_is_refused_at_once_and_reports_the_removal() {
     start("");
     String gone = follower();
     remove(leader(), gone);

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests groups that run on a subset of the processes. The processes a, b and c list only each
- * other, d and e join later, and f is a client.
+ * Tests groups that run on a subset of the processes. The processes a, b and c have only each other
+ * in {@code node.members}. The processes d and e join later, and f is a client.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

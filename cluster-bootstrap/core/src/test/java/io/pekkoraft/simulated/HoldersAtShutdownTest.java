@@ -116,7 +116,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void a_waiter_is_refused_and_leaves_the_queue() {
+  void a_waiter_for_a_lock_is_refused_and_leaves_the_queue_when_its_process_shuts_down() {
     RaftHolding held = all.done(leader, one -> one.lock("lock").acquire());
     var waiting = all.ask(follower, one -> one.lock("lock").acquire(LIMIT));
     cluster.elapse(SOON);
@@ -130,7 +130,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void work_under_a_lock_runs_to_completion_and_delays_no_other_lock() {
+  void work_under_a_lock_runs_to_completion_and_does_not_delay_the_release_of_other_locks() {
     CompletableFuture<Done> mayEnd = new CompletableFuture<>();
     var worked =
         all.ask(
@@ -231,7 +231,8 @@ final class HoldersAtShutdownTest {
     var ended = beginShutdown(follower);
 
     cluster.await("the holder is told", SOON, told);
-    // The shutdown phase waits 2 s for the release. The stopping member then waits a bit longer.
+    // The shutdown phase waits 2 s for the group to release the lock. Stopping the member then
+    // takes a bit longer.
     cluster.await("the end", GRACE.plus(TIME_TO_LIVE).plus(SOON), ended);
   }
 
@@ -244,7 +245,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void a_shutdown_waits_for_a_close_that_is_under_way() {
+  void a_shutdown_waits_for_structures_that_are_already_being_closed() {
     all.done(follower, one -> one.lock("lock").acquire());
     var next = waitAtOther("lock");
     cluster

@@ -63,7 +63,8 @@ class HoldersAtStoppedMemberTest {
 
   @ParameterizedTest
   @CsvSource({"false, false", "true, false", "false, true", "true, true"})
-  void the_holder_of_a_key_and_the_waiter_for_a_lock_are_notified(boolean polls, boolean blocks) {
+  void a_held_key_is_reported_lost_and_a_wait_for_a_lock_fails_when_the_member_stops_applying(
+      boolean polls, boolean blocks) {
     if (polls) {
       shared.set(
           members.cluster.names().indexOf(follower),
@@ -108,7 +109,7 @@ class HoldersAtStoppedMemberTest {
   }
 
   @Test
-  void a_holder_keeps_its_lock_if_the_waiter_on_its_member_uses_another_session() {
+  void when_applying_stops_a_holder_keeps_its_lock_if_the_waiter_uses_another_session() {
     RaftHolding lock = done(follower, one -> one.lock("jobs").acquire(LIMIT));
     Structures here = machines.get(members.cluster.names().indexOf(follower)).structures;
     var unused =

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Locks, keys and latches never have two holders. A holder is notified of a loss, and abandoned
- * grants are released.
+ * Locks, ephemeral keys and latches never have two holders. A holder is notified when it loses one
+ * of them. A grant is released if its caller has stopped waiting for it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HoldersTest {
@@ -170,7 +170,9 @@ class HoldersTest {
     assertThat(refused.toString()).contains("is held with permits=1");
   }
 
-  /** Acquires the lock as the HTTP route does: with a time to live, and without a session. */
+  /**
+   * Acquires the lock as the server's HTTP API does: with a time to live, and without a session.
+   */
   @Test
   void a_lock_lasts_its_full_time_to_live_even_if_a_new_leader_starts_slowly() {
     String asker = follower();

@@ -136,7 +136,7 @@ class IdleClientGuaranteesTest {
   }
 
   @Test
-  void a_timeout_does_not_report_a_missing_leader_if_the_group_is_healthy() {
+  void a_request_that_times_out_does_not_report_a_missing_leader_if_the_group_is_healthy() {
     try (Tallies tallies = new Tallies()) {
       tallies.cluster.isolate("d");
       DistantGroup client = tallies.client();
@@ -188,9 +188,9 @@ class IdleClientGuaranteesTest {
   }
 
   /**
-   * Sleeping clients, which poll rarely because {@code sleep.clients} is on, follow a moved group
-   * as long as one of its old processes still runs. The manual promises this even if that process's
-   * member was stopped or deleted.
+   * With {@code sleep.clients} on, idle clients sleep, which means that they poll rarely. If their
+   * group moves to other processes, they still find it as long as one of its old processes runs.
+   * The manual promises this even if that process's member was stopped or deleted.
    */
   @ParameterizedTest
   @ValueSource(strings = {"run", "stop", "are deleted"})

@@ -40,7 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests idle ("resting") remote clients together with sessions, locks, membership changes and
- * credits. Each pending request takes a credit from a pool that all clients in a process share.
+ * credits. Credits limit the number of pending requests: each request takes one from a pool that
+ * all clients in a process share.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -54,7 +55,10 @@ class IdleClientScenariosTest {
    */
   private static final int MANY = 20;
 
-  /** A seat that belongs to the session of the last command, until that session ends. */
+  /**
+   * A state machine with one seat. The session that sent the last command owns the seat, until that
+   * session ends.
+   */
   private static final class Seat implements StateMachine {
     private long owner;
 
@@ -152,7 +156,10 @@ class IdleClientScenariosTest {
     }
   }
 
-  /** The old processes either terminate, or keep running after their members are deleted. */
+  /**
+   * The processes that the group has left either terminate, or keep running after their members are
+   * deleted.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void many_idle_clients_follow_the_group_when_it_moves_to_other_processes(boolean oldOnesEnd) {
@@ -263,7 +270,7 @@ class IdleClientScenariosTest {
   }
 
   @Test
-  void a_resting_client_with_high_latency_reports_ready_within_a_zero_timeout() {
+  void an_idle_client_reports_that_it_is_ready_without_waiting_for_the_slow_network() {
     try (ApplicationCluster cluster = kit(4, Seat::new).start()) {
       cluster.delay(ClientEnvelope.class, Duration.ofMillis(40));
       List<DistantGroup> clients = Stream.generate(() -> client(cluster, "d")).limit(MANY).toList();

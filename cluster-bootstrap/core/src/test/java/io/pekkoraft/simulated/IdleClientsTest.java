@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests the cost of idle remote clients, and their first requests after the group has changed. An
- * idle client "rests", which means that it polls the members less often.
+ * Tests how many messages and timers idle remote clients need, and how their first request is
+ * served after an event such as a change of leader. An idle client "rests", which means that it
+ * polls the members less often.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -104,7 +105,8 @@ class IdleClientsTest {
         "in a minute, 1 and 1,000 idle clients: %d and %d messages, %d and %d steps%n",
         messagesOfOne, messages, stepsOfOne, steps);
     assertThat(messages).isLessThanOrEqualTo(1000 * 2 * 2L * MEMBERS.size());
-    // A step is a timer, a delivery or a run of a mailbox, so each message takes a few.
+    // A step of the simulation fires a timer, delivers a message or runs a mailbox. So each message
+    // takes a few steps.
     assertThat(steps - stepsOfOne).isLessThan(5 * messages);
   }
 

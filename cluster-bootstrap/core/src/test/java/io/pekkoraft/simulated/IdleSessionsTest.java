@@ -33,8 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The library closes the sessions that it opened itself when they are idle, but keeps the
- * application's sessions open.
+ * The library closes an idle session if it opened that session itself. It keeps the sessions that
+ * the application opened.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -49,7 +49,10 @@ class IdleSessionsTest {
         flight.message() instanceof ClientEnvelope envelope && kind.isInstance(envelope.message());
   }
 
-  /** Loses all answers to requests for longer than it takes to close an idle session. */
+  /**
+   * Drops all answers to requests. This lasts longer than the library takes to close an idle
+   * session.
+   */
   private static void loseAnswersForLong(ApplicationCluster cluster) {
     cluster.network().hold(carries(ClientMessage.Outcomes.class));
     cluster.elapse(UNTIL_CLOSED.plusSeconds(20));
@@ -80,7 +83,7 @@ class IdleSessionsTest {
     }
 
     @Test
-    void an_idle_client_writes_nothing_and_then_opens_another_session() {
+    void an_idle_client_writes_nothing_to_the_log_and_opens_a_new_session_for_its_next_command() {
       for (long count = 1; count <= 2; count++) {
         assertThat(add()).isEqualTo(count);
         cluster.elapse(UNTIL_CLOSED);
@@ -179,7 +182,8 @@ class IdleSessionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void an_idle_handle_writes_nothing_and_then_opens_another_session(String name) {
+    void an_idle_handle_writes_nothing_to_the_log_and_opens_a_new_session_for_its_next_command(
+        String name) {
       for (long count : List.of(1L, 2L)) {
         assertThat(in(name, () -> addOne(name))).isEqualTo(count);
         cluster.elapse(UNTIL_CLOSED);

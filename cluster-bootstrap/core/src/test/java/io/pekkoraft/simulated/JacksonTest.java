@@ -66,8 +66,8 @@ final class JacksonTest {
   record Unbound(long sum) {}
 
   /**
-   * Its constructor throws an {@code Error} on request. Jackson wraps that error like any
-   * exception.
+   * A command whose constructor throws an {@code Error} while {@code IS_MISSING} is set. Jackson
+   * wraps that error like any exception.
    */
   record NeedsLibrary(@JsonProperty("amount") long amount) implements Message {
     static final AtomicBoolean IS_MISSING = new AtomicBoolean();

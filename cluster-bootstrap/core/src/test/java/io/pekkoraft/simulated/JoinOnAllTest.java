@@ -49,7 +49,7 @@ class JoinOnAllTest {
   }
 
   @Test
-  void a_founder_that_lists_only_itself_forms_no_second_group_while_connected_to_the_first() {
+  void a_wiped_founder_that_lists_only_itself_forms_no_second_group_while_connected_to_the_first() {
     try (OperatedGroup group = new OperatedGroup(3, "")) {
       growFromOne(group);
       long epoch = group.status("b").group().incarnation();

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A group elects a leader although its pre-vote replies arrive late and its elections have to wait
- * behind those of other groups. Each process limits the rate of elections with a {@link Pacer}, in
- * whose queue a group waits for its turn.
+ * behind those of other groups. Each process limits the rate of elections with a {@link Pacer}. A
+ * group waits in the pacer's queue until it is its turn to start an election.
  */
 @ExtendWith(QuietLog.class)
 class LateAnswersTest {
@@ -44,12 +44,12 @@ class LateAnswersTest {
   }
 
   /**
-   * Member a receives no messages but keeps requesting pre-votes, and the other members let it go
-   * first.
+   * Member a receives no messages, so it cannot win, but it keeps requesting pre-votes. The other
+   * members delay their own elections to give it a chance.
    */
   @ParameterizedTest
   @CsvSource({"400, 5", "1100, 15"})
-  void two_voters_elect_a_leader_despite_full_queues_and_a_voter_that_receives_nothing(
+  void two_voters_elect_a_leader_despite_long_election_queues_and_a_voter_that_receives_nothing(
       int lateMillis, int limitSeconds) {
     try (ManyGroups groups =
         new ManyGroups(1, "", system -> fillQueue(Host.of(system).pacers().elections()))) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Three processes keep competing for one Pekko {@code Lease}. At every step at most one of them
- * holds it.
+ * Three processes keep competing for one Pekko {@code Lease}. At every step of the simulation, at
+ * most one of them holds it.
  */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")

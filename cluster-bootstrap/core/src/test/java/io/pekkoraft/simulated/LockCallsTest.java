@@ -109,7 +109,7 @@ final class LockCallsTest {
   }
 
   @Test
-  void a_timed_acquire_returns_empty_after_its_wait_on_members_and_remote_clients() {
+  void on_members_and_remote_clients_a_timed_acquire_returns_empty_when_its_time_is_up() {
     acquire("a", "wait");
     RaftStructures remote = all.remote("b");
     Duration wait = TIMEOUT.plus(SECOND);
@@ -153,7 +153,7 @@ final class LockCallsTest {
   }
 
   @Test
-  void attempts_that_never_reached_the_group_cause_no_later_releases() {
+  void attempts_to_acquire_that_never_reached_the_group_are_not_followed_by_release_commands() {
     String cutOff = all.follower();
     cluster.isolate(cutOff);
     cluster.elapse(SECOND.multipliedBy(3));
@@ -177,7 +177,7 @@ final class LockCallsTest {
   // --- withLock
 
   @Test
-  void work_keeps_its_lock_beyond_the_timeout_and_a_change_of_leader_and_frees_it_at_the_end() {
+  void work_keeps_its_lock_until_it_ends_even_past_the_timeout_and_across_a_change_of_leader() {
     String leader = all.leader();
     String worker = cluster.others(leader).get(0);
     Work work = new Work();
@@ -294,7 +294,7 @@ final class LockCallsTest {
   }
 
   @Test
-  void cancelling_ends_the_wait_but_keeps_the_lock_for_work_that_has_started() {
+  void cancelling_ends_a_wait_for_the_lock_but_work_that_has_started_keeps_its_lock() {
     Work running = new Work();
     Work waiting = new Work();
     var first = all.ask("a", one -> one.lock("cancel").withLock(running));

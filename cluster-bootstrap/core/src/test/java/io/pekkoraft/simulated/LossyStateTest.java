@@ -146,7 +146,7 @@ final class LossyStateTest {
       String restored = restoredFollower(group);
       transfer(group, restored);
       assertThat(group.cluster.others(restored))
-          .as("the round trip reveals the change before any result differs")
+          .as("the serialization round trip reveals the change before any result differs")
           .allSatisfy(at -> assertThat(group.status(at).reason()).contains("lists[*]"));
 
       ask(group, restored, new Serve());
@@ -169,7 +169,7 @@ final class LossyStateTest {
   }
 
   @Test
-  void a_member_without_the_single_results_feature_works_with_the_others() {
+  void a_member_that_lacks_the_feature_single_results_causes_no_false_report_of_divergence() {
     String old = "pekko-raft.without-features = [single-results]";
     try (ThreeMembers group = new ThreeMembers(kit.config("b", old).toleratingLossyStates())) {
       for (String restored : group.cluster.names()) {
@@ -223,7 +223,7 @@ final class LossyStateTest {
   }
 
   @Test
-  void a_typed_command_repairs_the_state_after_the_log_has_filled_and_all_have_restarted() {
+  void a_command_repairs_an_unserializable_state_after_the_log_has_filled_and_all_have_restarted() {
     String small = "pekko-raft { retained-log-bytes = 8 KiB, snapshots.kept-log-bytes = 0 }";
     try (ThreeMembers group = asInProduction(small)) {
       ask(group, "a", new Join("", "zoe"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A process staggers the starts and elections of its groups. */
+/** A process spreads the starts and the elections of its groups over time. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ManyGroupsTakeTurnsTest {
@@ -40,8 +40,8 @@ class ManyGroupsTakeTurnsTest {
   }
 
   /**
-   * Returns the time between the first and the last change from role {@code from} to role {@code
-   * to} on process b.
+   * Considers all changes from role {@code from} to role {@code to} in the groups of process b, and
+   * returns the time between the first and the last of them.
    */
   private Duration spanOf(Role from, Role to) {
     var times =

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests the methods of maps, references and counters that have no timeout parameter. */
+/** Tests maps, references and counters through the methods that have no timeout parameter. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
 @Tag("slow")

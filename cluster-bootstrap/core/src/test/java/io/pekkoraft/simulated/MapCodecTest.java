@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A map whose codec throws checked exceptions, as Pekko's serializers do. */
+/** Tests a map whose codec throws checked exceptions, as Pekko's serializers do. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
 final class MapCodecTest {
@@ -50,7 +50,7 @@ final class MapCodecTest {
   }
 
   @Test
-  void a_whole_step_is_rejected_if_one_of_its_values_cannot_be_encoded() {
+  void a_write_is_rejected_as_a_whole_if_one_of_its_values_cannot_be_encoded() {
     Unbound value = new Unbound();
     String reason = Unbound.class.getName();
     assertRejected(ask(() -> map.withTimeout(TIMEOUT).put("key", value)), reason);

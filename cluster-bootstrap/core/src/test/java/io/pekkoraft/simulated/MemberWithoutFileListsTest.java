@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Member c restarts as an older version and needs a snapshot. The other members have taken backups,
- * so their snapshots are file lists: they list the files of the state, instead of holding the state
- * as a stream.
+ * Member c restarts as an older version and needs a snapshot. A snapshot either holds the state as
+ * a stream, or is a file list, which names the files of the state. The other members have file
+ * lists, because taking a backup creates one.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

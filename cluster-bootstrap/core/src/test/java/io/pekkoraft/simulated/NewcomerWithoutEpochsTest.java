@@ -27,8 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The log of member a records the epoch and a limit on idempotency keys. Then b and c ask to join,
- * but b does not support one of these two features.
+ * Member a uses two features: its log records the epoch, and a size limit for the table of
+ * idempotency keys. Then b and c ask to join. Member c supports both features, and b lacks one of
+ * them.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

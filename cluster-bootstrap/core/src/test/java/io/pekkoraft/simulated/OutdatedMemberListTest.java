@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Tests clients whose list of members becomes outdated. The processes d and e run no member, and
- * their configuration lists only the founder, a. The members b and c join later.
+ * their configuration lists only member a, which is the founder. The members b and c join later.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

@@ -197,7 +197,7 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void one_voter_remains_in_each_group_when_all_processes_remove_themselves_at_once() {
+  void one_voter_remains_in_each_group_when_all_processes_remove_themselves_at_the_same_time() {
     GROUPS.forEach(this::leader);
     Map<String, CompletionStage<MembershipReport>> reports = new TreeMap<>();
     for (String at : FOUNDERS) {
@@ -224,7 +224,7 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void groups_that_are_stopped_or_not_started_are_reported() {
+  void a_change_is_reported_as_not_done_in_groups_that_are_stopped_or_not_started() {
     assertThat(ask("d", raft -> raft.removeMember("a")).isDone()).as("without groups").isFalse();
     assertThatIllegalArgumentException().isThrownBy(() -> ask("a", raft -> raft.addLearner("")));
     assertThat(change("a", raft -> raft.addLearner("d"))).containsOnly(CHANGED);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Damage to b's write-ahead log destroys events of a group that receives no writes. */
+/**
+ * Damage to the write-ahead log of process b destroys stored events of the group "quiet", which
+ * receives no writes. The writes go to the group "busy".
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class QuietGroupDamageTest {
@@ -64,7 +67,10 @@ class QuietGroupDamageTest {
         "b", system -> PekkoRaft.get(system).group(group).orElseThrow().identity().incarnation());
   }
 
-  /** Each write is followed by a pause, so the damage is found while no member writes. */
+  /**
+   * Damages b's log, and writes to the busy group until the damage is noticed. A pause follows each
+   * write, so the damage is found while no member is writing.
+   */
   private void damageAndWriteUntil(BooleanSupplier noticed) {
     cluster.machine("b").disk().damageOldestSegment();
     for (int i = 0; i < MOST_WRITES && !noticed.getAsBoolean(); i++) {

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The remote clients of a process share {@code pekko-raft.total-max-requests} credits. Each pending
- * request takes one credit.
+ * The remote clients of a process share a pool of credits, whose size is {@code
+ * pekko-raft.total-max-requests}. Each pending request takes one credit.
  */
 @ExtendWith(QuietLog.class)
 class RemoteClientCreditsTest {

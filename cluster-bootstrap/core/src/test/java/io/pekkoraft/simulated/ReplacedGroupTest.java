@@ -27,8 +27,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The coordination group runs on a, b and c, and is restored from a backup. Then b and c restart on
- * their old data, and form a majority of the old group. Process d has no member.
+ * The coordination group runs on a, b and c. All three crash, and a new group is restored from a
+ * backup. The members b and c also restart on their old data, so they are a majority of the old
+ * group. Process d has no member.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

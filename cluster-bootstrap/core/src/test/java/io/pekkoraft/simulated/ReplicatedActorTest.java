@@ -261,7 +261,7 @@ final class ReplicatedActorTest {
   }
 
   @Test
-  void an_actor_of_another_process_gets_replies_and_its_errors_keep_their_outcome() {
+  void an_actor_of_another_process_gets_replies_and_each_error_reply_keeps_its_outcome() {
     amounts();
     String leader = leader();
     String other = cluster.others(leader).get(0);

@@ -74,7 +74,8 @@ final class ReplicatedStateTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /**
-   * Three processes. Each runs the ledger that {@code definition} holds when the process starts.
+   * Three processes that run a {@link Ledger}. Each process reads the field {@code definition} when
+   * it starts, so a test can upgrade a process by restarting it.
    */
   private static final class Processes implements AutoCloseable {
     final IdentityHashMap<ActorSystem<?>, ReplicatedRef<Amounts>> refs = new IdentityHashMap<>();
@@ -331,7 +332,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void reusing_a_key_with_different_bytes_reports_that_the_command_may_be_done() {
+  void a_command_that_reuses_an_idempotency_key_with_other_bytes_is_reported_as_possibly_done() {
     var here = new Ledger.AddEach(new LinkedHashSet<>(List.of(1L, 2L)));
     var there = new Ledger.AddEach(new LinkedHashSet<>(List.of(2L, 1L)));
     long sum = shared.call("a", ref -> ref.askOnce("order-2", LIMIT, here));
@@ -424,7 +425,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_command_of_an_inactive_version_is_not_sent_and_does_not_use_up_its_key() {
+  void a_command_of_an_inactive_version_is_not_sent_and_does_not_use_up_its_idempotency_key() {
     try (Processes group = new Processes()) {
       group.ask("a", new Add(1));
       group.definition = new Ledger.Upgraded();
@@ -644,7 +645,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_key_makes_a_command_take_effect_once_across_processes() {
+  void an_idempotency_key_makes_a_command_take_effect_once_across_processes() {
     long first = shared.call("a", ref -> ref.askOnce("order-1", LIMIT, new Add(7)));
     assertThat(shared.<Long>call("b", ref -> ref.askOnce("order-1", LIMIT, new Add(7))))
         .isEqualTo(first);

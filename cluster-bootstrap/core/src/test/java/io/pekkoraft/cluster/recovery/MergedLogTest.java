@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests which entries a recovery may put after a snapshot file whose descriptor is lost. The
- * descriptor held the term and the hash of the snapshot's last entry, which is entry 105.
+ * Tests which log entries a recovery may combine with a snapshot file whose descriptor is lost. The
+ * descriptor is stored separately from the file, and held the term and the hash of the snapshot's
+ * last entry. In these tests, that is entry 105.
  */
 class MergedLogTest {
   private static final LogEntry DEPOSED = entry(1, 106, 1);
@@ -73,7 +74,7 @@ class MergedLogTest {
   }
 
   @Test
-  void a_snapshot_of_an_unidentified_group_is_used_if_both_groups_have_the_same_later_entry()
+  void a_snapshot_of_an_unknown_group_is_used_if_the_log_beside_it_shares_an_entry_with_ours()
       throws IOException {
     Part sharing = part(0, ELECTED);
     Part strange = part(0, DEPOSED);
@@ -83,7 +84,8 @@ class MergedLogTest {
   }
 
   @Test
-  void a_set_aside_snapshot_is_not_used_for_a_group_that_was_recovered_before() throws IOException {
+  void a_snapshot_in_a_set_aside_directory_is_not_used_if_the_group_was_recovered_before()
+      throws IOException {
     LogEntry recovered = entry(2, 106, RecoveredGroup.TERMS + 1);
     assertThat(joined(part(1, recovered))).containsExactly(recovered);
 

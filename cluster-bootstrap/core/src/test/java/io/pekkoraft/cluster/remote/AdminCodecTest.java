@@ -163,7 +163,7 @@ class AdminCodecTest {
   }
 
   @Test
-  void formation_messages_survive_a_round_trip_and_corruption_is_handled() {
+  void messages_for_forming_a_group_survive_a_round_trip_and_corruption_is_handled() {
     SplittableRandom random = new SplittableRandom(1);
     for (RemoteQuestion question : FORMING_QUESTIONS) {
       assertThat(AdminCodec.question(AdminCodec.of(question))).isEqualTo(question);
@@ -195,7 +195,7 @@ class AdminCodecTest {
   }
 
   @Test
-  void condition_messages_survive_a_round_trip_and_an_older_release_can_read_the_request() {
+  void messages_about_node_health_survive_a_round_trip_and_older_releases_can_read_the_request() {
     Bytes request = AdminCodec.of(new RemoteQuestion.Condition());
     assertThat(AdminCodec.question(request)).isEqualTo(new RemoteQuestion.Condition());
     assertThat(request.array()).startsWith(AdminCodec.of(new RemoteQuestion.Groups()).array());

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests the coordination group with three members that use real logs and Artery. A name identifies
- * a singleton or a lease. A {@link Host} offers to run a singleton, and the group assigns its name
- * to one such host.
+ * a singleton or a lease. A {@link Host} offers to run a singleton, and the group assigns the
+ * singleton's name to one such host.
  */
 @Tag("slow")
 class CoordinationTest {
@@ -136,7 +136,7 @@ class CoordinationTest {
   }
 
   @Test
-  void names_are_rebalanced_to_a_host_that_offers_them_later() {
+  void names_are_rebalanced_to_a_process_that_later_offers_to_host_them() {
     Place first = processes.leader();
     List<Host> hosts = new ArrayList<>();
     for (int i = 0; i < 4; i++) {

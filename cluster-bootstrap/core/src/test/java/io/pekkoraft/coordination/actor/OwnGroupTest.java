@@ -8,9 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which replies a session trusts. Replies come from the coordinator, the actor that grants
- * leases on the leader of the coordination group. In these tests the local member is in epoch 5,
- * and its log lists only member b.
+ * Tests which replies a process's session with the coordination group trusts. Replies come from the
+ * coordinator, which is the actor that runs on that group's leader and grants leases. In these
+ * tests the local member is in epoch 5, and its log lists only member b.
  */
 class OwnGroupTest {
   private final OwnGroup own = new OwnGroup(() -> 5, "b"::equals);
@@ -29,12 +29,12 @@ class OwnGroupTest {
   }
 
   @Test
-  void a_new_member_is_trusted_before_the_local_log_lists_it() {
+  void a_new_member_of_the_same_epoch_is_trusted_before_the_local_log_lists_it() {
     assertThat(own.mayHaveSent(reply("a", 5))).isTrue();
   }
 
   @Test
-  void a_known_member_is_trusted_whatever_its_epoch_because_older_releases_send_none() {
+  void a_known_member_is_trusted_in_any_epoch_because_older_releases_send_no_epoch() {
     assertThat(own.mayHaveSent(reply("b", 0))).isTrue();
     assertThat(own.mayHaveSent(reply("b", 3))).isTrue();
   }

@@ -33,7 +33,7 @@ class DowningStatusTest {
   }
 
   @Test
-  void a_node_is_ready_only_for_the_first_25_seconds_of_each_pause() {
+  void a_paused_node_stays_ready_only_for_the_first_25_seconds_of_each_pause() {
     for (long begins = 0; begins <= 100; begins += 100) {
       status.update(State.RUNNING, "", SECONDS.toNanos(begins));
       status.update(State.PAUSED, "of a test", SECONDS.toNanos(begins + 10));

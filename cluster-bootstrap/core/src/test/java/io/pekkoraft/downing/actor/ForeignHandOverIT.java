@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Pekko sends the request to hand over a singleton to an address, so the request can reach a node
- * that has restarted there and belongs to another Cluster. The test sends such a request itself.
+ * that has restarted at that address and now belongs to another Cluster. The test sends such a
+ * request for Sharding's coordinator, which is a singleton.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -39,7 +40,7 @@ class ForeignHandOverIT {
   }
 
   @Test
-  void a_node_that_handed_its_shard_coordinator_to_another_cluster_ends_once_it_gets_a_node_lease(
+  void a_node_that_gave_its_shard_coordinator_to_another_cluster_terminates_when_it_gets_a_lease(
       @TempDir Path temp) throws ReflectiveOperationException {
     Object request = Class.forName(REQUEST).getField("MODULE$").get(null);
     try (GatedSystems nodes = new GatedSystems(temp)) {

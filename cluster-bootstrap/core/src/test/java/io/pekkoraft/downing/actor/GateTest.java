@@ -71,7 +71,8 @@ class GateTest {
   }
 
   /**
-   * Creates a child for each name that it gets. Like a shard in a handoff, it ignores its lease.
+   * Creates a child for each {@link Create} message. Like a shard in a handoff, it does not react
+   * to the loss of its lease.
    */
   private static final class Parent extends AbstractActor {
     record Create(String name, Props props) {}
@@ -107,7 +108,10 @@ class GateTest {
     return child(region, "a%2Fb", parent);
   }
 
-  /** Stops the node's work without allowing time for stop messages. */
+  /**
+   * Stops the node's entities and singletons at once, without giving them time to handle their stop
+   * messages.
+   */
   private void giveUp() {
     gate.stopWork(0);
     gate.update(State.STOPPED, System.nanoTime());
@@ -155,7 +159,7 @@ class GateTest {
   }
 
   @Test
-  void only_the_stop_message_is_delivered_after_the_node_stops_waiting_for_a_lease() {
+  void after_the_node_gives_up_waiting_for_its_lease_an_entity_gets_only_its_stop_message() {
     var classic = kit.system().classicSystem();
     ActorRef shard = shard();
     MessageQueue queue = queueBelow(shard);
@@ -194,7 +198,7 @@ class GateTest {
   }
 
   @Test
-  void the_entities_of_an_expelled_node_get_no_time_for_stop_messages() {
+  void the_entities_of_an_expelled_node_are_stopped_at_once_without_a_stop_message() {
     ActorRef entity = child(shard(), "entity", Props.empty().withMailbox(MAILBOX));
     gate.onReplaced();
     gate.stopWork(Duration.ofHours(1).toNanos());
@@ -309,7 +313,7 @@ class GateTest {
   }
 
   @Test
-  void an_entity_named_like_an_internal_sharding_actor_is_gated() {
+  void an_entity_is_stopped_by_the_gate_even_if_it_is_named_like_an_internal_sharding_actor() {
     ActorRef entity = child(shard(), "RememberEntitiesStore", Props.empty().withMailbox(MAILBOX));
     giveUp();
     kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
@@ -330,7 +334,7 @@ class GateTest {
   }
 
   @Test
-  void a_local_lease_waits_for_the_node_lease_until_its_deadline_and_reports_a_loss_once() {
+  void a_lease_request_waits_for_the_node_lease_until_its_deadline_and_a_loss_is_reported_once() {
     AtomicInteger losses = new AtomicInteger();
     var patient = gate.acquire("a", losses::incrementAndGet, Duration.ofHours(1));
     var hasty = gate.acquire("b", losses::incrementAndGet, Duration.ZERO);

@@ -8,8 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Uses a fake transport. Like the real one, it keeps reporting that an address refuses connections
- * until a new connection succeeds.
+ * Tests {@link NodeLiveness} with a fake transport. After a crash, the fake reports that the node's
+ * address refuses connections. Like the real transport, it keeps reporting this until a new
+ * connection succeeds.
  */
 class NodeLivenessTest {
   private final ClusterNode first = new ClusterNode("a", 1);

@@ -14,14 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.Option;
 
-/** Pauses a gated mailbox in a JVM with a small heap. */
+/** Queues messages in a mailbox that the {@link Gate} has paused, in a JVM with a small heap. */
 @Tag("slow")
 class PauseHeapIT {
   private static final int MESSAGE_BYTES = 32 * 1024;
 
   @ParameterizedTest
   @ValueSource(strings = {"-XX:+UseG1GC", "-XX:+UseSerialGC"})
-  void the_gate_reports_full_before_queued_messages_exhaust_the_heap_and_ignores_garbage(
+  void the_gate_is_full_before_queued_messages_exhaust_the_heap_but_garbage_does_not_fill_it(
       String collector) throws Exception {
     String output =
         Program.java(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class PausedEntityTest {
   @Test
-  void a_pause_preserves_pekkos_guarantees() {
+  void pausing_an_entity_at_the_gate_preserves_pekkos_guarantees_for_actors() {
     RandomPauses.check(
         (cluster, name, behavior, props) ->
             cluster.on("a", system -> start(system, name, behavior, props)));

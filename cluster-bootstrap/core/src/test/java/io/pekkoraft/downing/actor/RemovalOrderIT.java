@@ -30,7 +30,10 @@ import scala.concurrent.ExecutionContext;
 class RemovalOrderIT {
   private static final AtomicBoolean WAS_LATE = new AtomicBoolean();
 
-  /** With these settings, a write that waits for the removed node makes the test time out. */
+  /**
+   * With these settings, the test times out if the coordinator's write of its state waits for the
+   * removed node.
+   */
   private static final String SETTINGS =
       INCLUDE
           + """
@@ -38,7 +41,7 @@ class RemovalOrderIT {
           pekko.cluster.sharding.rebalance-interval = 1h
           pekko.cluster.min-nr-of-members = 3
           pekko.actor.deployment."/sharding/replicator".mailbox = late-mailbox
-          # The line above hides an included wildcard. Without the next line, the start is refused.
+          # The line above hides INCLUDE's mailbox rule. Without the next line, the start is refused.
           pekko.actor.deployment."/sharding/replicator/*/*".mailbox = pekko-raft.downing.mailbox
           late-mailbox.mailbox-type = "io.pekkoraft.downing.actor.RemovalOrderIT$LateMailbox"
           """;

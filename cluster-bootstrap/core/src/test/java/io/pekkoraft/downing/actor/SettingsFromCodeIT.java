@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests Sharding and Singleton settings that an application builds in code. The check of the
- * configuration cannot see such settings.
+ * Tests Sharding and Singleton settings that an application builds in code. The node checks its
+ * configuration at startup, but that check cannot see such settings.
  */
 @Tag("slow")
 @Tag("downing")

@@ -43,7 +43,10 @@ class SurvivingMinorityIT {
       pekko.cluster.sharding.distributed-data.majority-min-cap = 0
       """;
 
-  /** The first two settings simulate a cut that happens before the state is gossiped. */
+  /**
+   * The long gossip interval and the long timeout for state updates simulate a network cut that
+   * happens before the coordinator's state is gossiped.
+   */
   private static final String SETTINGS =
       SMALL_CLUSTER
           + INCLUDE

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A full member that is cut off from the leader falls behind the witness, and cannot be elected.
+ * The group has two full members and a witness. If one full member leads and the other is cut off
+ * from it, the other's log falls behind the witness's log. That member then cannot be elected.
  */
 @Tag("downing")
 class WitnessCutIT {

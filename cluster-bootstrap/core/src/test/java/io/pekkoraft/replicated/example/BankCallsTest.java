@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the calls of docs/replicated-state.md in three simulated processes. */
+/** Runs the example calls from docs/replicated-state.md in three simulated processes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class BankCallsTest {
@@ -36,7 +36,7 @@ class BankCallsTest {
   private Bank release = new Bank();
 
   @Test
-  void the_first_requests_wait_for_their_groups() {
+  void requests_that_are_sent_at_startup_wait_until_their_groups_are_ready() {
     List<CompletionStage<Long>> counts = new ArrayList<>();
     List<CompletionStage<Receipt>> receipts = new ArrayList<>();
     try (ApplicationCluster cluster =
@@ -79,7 +79,7 @@ class BankCallsTest {
   }
 
   @Test
-  void the_fee_and_the_new_command_begin_when_the_last_member_is_upgraded() {
+  void the_fee_and_the_command_of_a_new_release_take_effect_when_the_last_member_is_upgraded() {
     try (ApplicationCluster cluster = start()) {
       call(cluster, "a", bank -> bank.ask(new Deposit("ann", 100)));
       release = new BankWithFees();

@@ -22,7 +22,9 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests the bank of docs/replicated-state.md, and that page's statements about serializers. */
+/**
+ * Tests the bank example in docs/replicated-state.md, and that page's statements about serializers.
+ */
 class SimulatedBankTest {
   static final String JACKSON =
       "pekko.actor.serialization-bindings { \"%s\" = jackson-cbor }\n"
@@ -58,7 +60,7 @@ class SimulatedBankTest {
   }
 
   @Test
-  void some_types_need_no_binding() {
+  void some_types_need_no_serialization_binding() {
     Codec<Object> codec = Codec.serialization(SYSTEM, Object.class);
     for (Object value : List.of("a", 1L, 1, true, Done.done(), Optional.of(1L), Optional.empty())) {
       assertThat(codec.fromBytes(codec.toBytes(value))).isEqualTo(value);

@@ -29,7 +29,7 @@ class TasksTest {
   }
 
   @RaftTest(replicated = Tasks.class, seeds = 2)
-  void a_task_that_is_enqueued_twice_with_one_key_counts_once(Cluster cluster) {
+  void a_task_that_is_enqueued_repeatedly_with_one_idempotency_key_is_added_once(Cluster cluster) {
     for (String member : cluster.members()) {
       var tasks = cluster.ref(member, new Tasks());
       cluster.await(tasks.askOnce("mail", Duration.ofMinutes(10), new Enqueue("mail")));
