@@ -41,7 +41,7 @@ class RemovalOrderIT {
           pekko.cluster.sharding.rebalance-interval = 1h
           pekko.cluster.min-nr-of-members = 3
           pekko.actor.deployment."/sharding/replicator".mailbox = late-mailbox
-          # The line above hides INCLUDE's mailbox rule. Without the next line, the start is refused.
+          # The line above hides a wildcard in INCLUDE. Without the next line, the start is refused.
           pekko.actor.deployment."/sharding/replicator/*/*".mailbox = pekko-raft.downing.mailbox
           late-mailbox.mailbox-type = "io.pekkoraft.downing.actor.RemovalOrderIT$LateMailbox"
           """;
