@@ -16,7 +16,7 @@ class LeaseMajorityIT {
         active-strategy = lease-majority
         lease-majority { lease-implementation = "pekko-raft.lease", acquire-lease-delay-for-minority = 1s }
       }
-      # Allows for an election on a busy machine: without an answer, the majority ends too.
+      # Allows for an election on a busy machine: without an answer, even the majority is downed.
       pekko-raft.lease.lease-operation-timeout = 10s
       """;
 
