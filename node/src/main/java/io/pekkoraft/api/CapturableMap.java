@@ -164,7 +164,7 @@ public final class CapturableMap<K extends Comparable<K>, V> {
 
   /**
    * The entries of the map at the time of the capture, in key order. Any thread may read a view,
-   * but only one at a time.
+   * but only one thread at a time.
    */
   public static final class View<K extends Comparable<K>, V>
       implements Iterable<Map.Entry<K, V>>, AutoCloseable {
@@ -221,7 +221,8 @@ public final class CapturableMap<K extends Comparable<K>, V> {
         if (unseen == null && present.hasNext()) {
           unseen = present.next();
         }
-        // If the live iterator has seen a change or a removal, the saved value must be visible too.
+        // If the iterator of the live map has seen a key's change or removal, this fence makes the
+        // key's saved value visible too.
         VarHandle.acquireFence();
         Map.Entry<K, Optional<V>> changed =
             last == null ? before.firstEntry() : before.higherEntry(last);

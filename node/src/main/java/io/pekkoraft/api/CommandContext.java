@@ -25,7 +25,7 @@ public interface CommandContext {
    * while there is no leader. It is not the time of day.
    *
    * <p>A command has a timestamp of its own only if {@link StateMachine#usesTime} returns true.
-   * Otherwise it sees the time of the latest entry that has one.
+   * Otherwise the command sees the time of the latest entry that has a timestamp.
    */
   Duration time();
 
@@ -45,8 +45,8 @@ public interface CommandContext {
    *
    * @param name the name of the timer, at most 255 bytes in UTF-8
    * @throws IllegalArgumentException if the name is too long
-   * @throws IllegalStateException if 100,000 timers are running. Catch it and answer the command
-   *     with an error, or use one timer for many deadlines
+   * @throws IllegalStateException if 100,000 timers are running. Catch the exception and answer the
+   *     command with an error, or use one timer for many deadlines
    */
   void startTimer(String name, Duration after);
 
@@ -58,8 +58,8 @@ public interface CommandContext {
    * StateMachine#carryOut}.
    *
    * @param content a description of the effect, in a format of your choice
-   * @throws IllegalStateException if the limit of 10,000 pending effects or 16 MiB is reached.
-   *     Catch it and answer the command with an error
+   * @throws IllegalStateException if the pending effects have reached their limit of 10,000 effects
+   *     or 16 MiB. Catch the exception and answer the command with an error
    */
   void effect(byte[] content);
 }

@@ -29,8 +29,8 @@ public interface DurableState {
    * grown enough, and also after {@link StateMachine#restore}. It discards log entries only up to
    * the last commit.
    *
-   * @param place opaque bytes that record how far the log is applied. They also contain the data
-   *     that the group keeps in addition to the state
+   * @param place opaque bytes that record how far the log is applied. They also contain the group's
+   *     own data, such as its sessions and timers
    * @throws IOException if nothing was made durable; the member tries again later
    */
   void commit(byte[] place) throws IOException;
@@ -65,9 +65,10 @@ public interface DurableState {
    * Returns a quick estimate of the store's size in bytes. The member calls this method before each
    * commit and after each rollback.
    *
-   * <p>If the size exceeds 32 MiB, the members retain log entries for an absent member, so that it
-   * need not fetch the whole state when it returns. The members also commit at different times.
-   * With the default of 0 they do neither.
+   * <p>A size above 32 MiB has two effects. The members retain log entries for an absent member, so
+   * that it need not fetch the whole state when it returns. They also stagger their calls of {@link
+   * #commit}, so that they do not all write to their stores at once. The default is 0, which has
+   * neither effect.
    */
   default long sizeBytes() {
     return 0;

@@ -14,7 +14,7 @@ import java.util.List;
  * @param queues how full this member's queues are. A request that does not fit is refused with
  *     {@link Outcome.Overloaded}
  * @param votes the recent vote refusals that this member sent or received, newest last
- * @param changes the changes that this member has recently seen, newest last
+ * @param changes the recent changes that this member has seen in itself or its group, newest last
  */
 @StableApi
 public record Explanation(

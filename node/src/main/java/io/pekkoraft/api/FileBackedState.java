@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
  * Its snapshots are hard links to those files. Another member fetches only the files that it lacks,
  * and scheduled backups store each file once.
  *
- * <p>Keep the store on the file system of the member's data directory. Otherwise the files are
- * copied.
+ * <p>Keep the store on the same file system as the member's data directory. Otherwise the files are
+ * copied instead of linked.
  */
 @StableApi
 public interface FileBackedState extends DurableState {
 
   /**
    * Returns files that hold the whole present state. The member calls this method between two
-   * commands, and only after it has closed the previous result. Commands wait until it returns, but
-   * not while the files are hashed.
+   * commands, and only after it has closed the previous result. Commands wait until the method
+   * returns, but they do not wait while the member then computes the hashes of the files.
    *
    * <p>To add this interface to an existing group, raise {@link StateMachine#newestVersion} and
    * return null until that version is in use, because members with the older code cannot restore

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>An instance ends permanently when a leadership transfer begins. If the transfer is aborted, a
- * new instance begins in the same term, and its lease does not count messages that were sent
- * earlier. An instance also ends when the member has to rebuild its state because a command was
+ * new instance begins in the same term, and only messages that are sent from then on can extend its
+ * lease. An instance also ends when the member has to rebuild its state because a command was
  * {@linkplain RaftGroup#skip skipped}. A new instance begins when the state has caught up.
  *
  * <p>In a process with more than 32 groups, idle groups sleep by default: they suspend their
@@ -64,8 +64,8 @@ public final class Leadership {
    * @param electedNanos the time at which this member was elected
    * @param byTransfer whether it was elected by a leadership transfer. A transfer does not wait
    *     until the leases granted under the previous leader have expired
-   * @param earlierLeasesNanos how long leases that depend on earlier leaders may last after a
-   *     transfer
+   * @param earlierLeasesNanos how long leases that were granted under earlier leaders may last
+   *     after a transfer
    * @param leaseNanos how long a majority's acknowledgement proves that this member is the leader,
    *     counted from the send time of the acknowledged message
    * @param quorumSentNanos the send time of the latest message that a majority acknowledged
@@ -130,9 +130,9 @@ public final class Leadership {
   }
 
   /**
-   * Returns how long leases that depend on earlier leaders may remain valid after this member's
-   * election. Those leaders may have had a longer election timeout than this member. The value is 0
-   * unless {@link #byTransfer} is true.
+   * Returns how long leases that were granted under earlier leaders may remain valid after this
+   * member's election. Those leaders may have had a longer election timeout than this member. The
+   * value is 0 unless {@link #byTransfer} is true.
    */
   public long earlierLeasesNanos() {
     return earlierLeasesNanos;
@@ -140,9 +140,10 @@ public final class Leadership {
 
   /**
    * Returns the send time of the latest message that a majority acknowledged. The votes of the
-   * election do not count. With each acknowledgement, a voter promises to refuse other candidates
-   * for some time. If that time is shorter than this leader's election timeout, the acknowledgement
-   * is backdated by the difference. This call may block, so read the clock after it.
+   * election do not count as acknowledgements. With each acknowledgement, a voter promises to
+   * refuse other candidates for some time. If that time is shorter than this leader's election
+   * timeout, the send time is moved back by the difference, so that the lease does not outlast the
+   * promise. This call may block, so read the clock after it.
    */
   public long quorumSentNanos() {
     long unused = beforeLeaseCheck.getAsLong();

@@ -58,8 +58,8 @@ public interface MembershipOutcome {
     /** Another change has not finished yet. */
     CHANGE_UNDER_WAY,
     /**
-     * Too few voters are answering and storing log entries to form a majority, in either the old or
-     * the new configuration.
+     * In the old or the new configuration, fewer than a majority of the voters are answering and
+     * storing log entries.
      */
     NO_LIVE_MAJORITY,
     /** The new members did not catch up with the log in time. */

@@ -102,8 +102,8 @@ public sealed interface Outcome {
    * The command did not take effect, because the member cannot work. Either its storage has failed,
    * or it is the leader and its state machine threw an exception at an earlier command. In the
    * second case it applies nothing until the code is fixed or that command is skipped. A leader
-   * also returns this outcome when its log has filled up because snapshots keep failing; it then
-   * accepts only a few commands a second.
+   * whose log has filled up because snapshots keep failing accepts only a few commands a second,
+   * and returns this outcome for the rest.
    */
   record MemberFailed(String reason) implements Outcome {}
 

@@ -27,9 +27,9 @@ import org.apache.pekko.annotation.DoNotInherit;
  * client.read(query, ReadConsistency.linearizable(), timeout).thenAccept(System.out::println);
  * }</pre>
  *
- * <p>Callbacks may block on any stage that a client, a session or a group returns. They run on a
- * separate thread pool, so they do not delay a member, another request or a deadline. Callbacks of
- * different requests may run concurrently and in any order. With {@code
+ * <p>You may attach blocking callbacks to any stage that a client, a session or a group returns.
+ * Callbacks run on a separate thread pool, so they do not delay a member, another request or a
+ * deadline. Callbacks of different requests may run concurrently and in any order. With {@code
  * pekko-raft.direct-completion = on} they run on the library's own threads instead, and must not
  * block.
  */
@@ -83,8 +83,8 @@ public interface RaftClient {
 
   /**
    * Proposes a command with an idempotency key. The command takes effect at most once per key, even
-   * if another process proposes it again or uses another member. Every retry gets the answer of the
-   * first attempt.
+   * if it is proposed again by another process or through another member. Every retry gets the
+   * answer of the first attempt.
    *
    * @param key 1 to 255 bytes in UTF-8, such as an order number. It must not be used for a
    *     different command

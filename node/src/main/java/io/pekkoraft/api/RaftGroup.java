@@ -167,9 +167,9 @@ public interface RaftGroup extends RaftClient {
   /**
    * Takes a backup like {@link #backup(Path, Duration)}, but stores the files of a {@link
    * FileBackedState} in a directory whose name is that of {@code file} followed by {@code .files}.
-   * If another backup in the same place already contains a file, this backup uses a hard link to
-   * it. Always copy, move or delete {@code file} and its {@code .files} directory together. For
-   * other state machines, this method is the same as {@code backup}.
+   * If another backup in the directory of {@code file} already contains one of those files, this
+   * backup uses a hard link to it. Always copy, move or delete {@code file} and its {@code .files}
+   * directory together. For other state machines, this method is the same as {@code backup}.
    */
   default CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
     return backup(file, timeout);
@@ -209,12 +209,12 @@ public interface RaftGroup extends RaftClient {
 
   /**
    * Stops this member gracefully. The member transfers its leadership if it has it, refuses new
-   * requests, waits for the answers to pending ones, and then stops its actors. The journal belongs
-   * to the actor system and stays open for other groups. A second call returns the same stage as
-   * the first call.
+   * requests, waits for the answers to pending ones, and then stops its actors. The local Pekko
+   * Persistence journal that stores the member's log belongs to the actor system, and stays open
+   * for other groups. A second call returns the same stage as the first call.
    *
-   * @param timeout how long the whole stop may take. Requests that are still pending then end with
-   *     an unknown outcome
+   * @param timeout how long the whole stop may take. Requests that are still pending after this
+   *     time end with an unknown outcome
    * @return a stage that completes when the member's actors have stopped. After that, {@code
    *     PekkoRaft} can start the group again or delete it. The stage fails with a {@link
    *     java.util.concurrent.TimeoutException} if the actors have not stopped within {@code

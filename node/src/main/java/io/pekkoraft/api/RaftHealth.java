@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param alive false if only a restart of the process can help
  * @param ready true if the member has a leader and has applied all commands that were confirmed
- *     more than two seconds ago. This shows that a majority is reachable. After a restart it also
- *     shows that the member has caught up and votes again, so a rolling restart may go on to the
- *     next member. The two seconds are a limit on {@link RaftStatus#age}
+ *     more than two seconds ago. A member can know this only if a majority has recently
+ *     acknowledged the leader, so readiness shows that a majority is reachable. After a restart,
+ *     readiness also shows that the member has caught up and votes again, so a rolling restart may
+ *     go on to the next member. The two seconds are a limit on {@link RaftStatus#age}
  * @param reason why the member is not ready. For a ready member it is usually empty, but it can
  *     report that the log is filling up because snapshots are failing, or that some requests to the
  *     replicated journal fail

@@ -29,7 +29,7 @@ public final class RaftRequestException extends RuntimeException {
   private final Outcome outcome;
 
   /**
-   * @param request a description of the request, which becomes the subject of the message
+   * @param request a description of the request, with which the exception's message begins
    * @param outcome how the request ended
    */
   public RaftRequestException(String request, Outcome outcome) {

@@ -57,8 +57,8 @@ public interface RaftSession extends AutoCloseable {
   CompletionStage<Outcome> propose(byte[] command, Duration timeout);
 
   /**
-   * Like {@link #propose(byte[], Duration)}, for a caller that needs the actual send time to
-   * compute when the session expires.
+   * Like {@link #propose(byte[], Duration)}, for a caller that needs the actual send time in order
+   * to compute the session's expiry time.
    *
    * @param afterWait runs just before the command is first sent, but only if the command had to
    *     wait in a queue

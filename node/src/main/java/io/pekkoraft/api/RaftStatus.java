@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *     were confirmed at least this long ago. It is null if unknown, for example before the member
  *     has caught up after a start. The leader of an idle group may tell the members to sleep, which
  *     suspends heartbeats. The time asleep does not count towards the age. A sleeping member
- *     reports at most one second, even if the leader's messages arrived late
+ *     reports an age of at most one second, even if the leader's last messages before the sleep
+ *     arrived late
  * @param version the version of the state machine that is active at {@code appliedIndex}
  */
 @StableApi

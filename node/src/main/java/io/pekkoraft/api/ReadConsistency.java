@@ -6,7 +6,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 
 /**
  * Specifies which writes a read must see. You choose it for each call of {@link RaftClient#read};
- * if in doubt, use {@link #linearizable}. No level needs a log entry or a disk flush.
+ * if in doubt, use {@link #linearizable}. No kind of read needs a log entry or a disk flush.
  *
  * <p>Create values with the static methods.
  */
@@ -33,9 +33,9 @@ public sealed interface ReadConsistency {
   }
 
   /**
-   * The read sees every write that was confirmed, by any member, {@code age} or longer before the
-   * read began. The member answers from its own state, even without a leader, while it can prove
-   * that the state is recent enough. Otherwise the read works like {@link #linearizable}.
+   * The read sees every write that any member confirmed at least {@code age} before the read began.
+   * The member answers from its own state, even without a leader, while it can prove that the state
+   * is recent enough. Otherwise the read works like {@link #linearizable}.
    *
    * @throws IllegalArgumentException if {@code age} is negative
    */

@@ -55,8 +55,9 @@ public interface StateMachine {
    * @param index the command's index in the log. Indexes grow, but not always by one
    * @param command the bytes that were proposed. The array is shared, so do not modify it
    * @return the result for the client, which must not be null. Express a refusal as a result too. A
-   *     result may have any size. If it is too large for a message between members, the member that
-   *     the client asked takes it from its own state machine
+   *     result may have any size. If it is too large for a message between members, the leader does
+   *     not send it. The member that the client asked then gets the result from its own state
+   *     machine
    */
   byte[] apply(long index, byte[] command);
 
@@ -98,8 +99,8 @@ public interface StateMachine {
    * first call.
    *
    * <p>When all members support the next version, each of them calls this method at the same log
-   * entry, between two commands. No version is left out. The member also calls it before {@link
-   * #restore}, with the version that wrote the snapshot.
+   * entry, between two commands. No version is left out. The member also calls this method before
+   * {@link #restore}, with the version that wrote the snapshot.
    */
   default void useVersion(int version) {}
 
@@ -118,9 +119,9 @@ public interface StateMachine {
 
   /**
    * Handles a timer that was started with {@link CommandContext#startTimer} and is now due. The
-   * member calls this method at the log entry that advances the time far enough, before it applies
-   * that entry's command, if there is one. Timers and expired sessions are handled in the order of
-   * their deadlines.
+   * member calls this method at the first log entry whose timestamp has reached the timer's
+   * deadline, before it applies that entry's command, if there is one. Timers and expired sessions
+   * are handled in the order of their deadlines.
    *
    * @param context the same as for a command. Its {@code time} may be later than the timer's
    *     deadline

@@ -20,12 +20,13 @@ import org.slf4j.LoggerFactory;
  * <p>A member ignores a command that it cannot decode, such as one with a class or an enum constant
  * that it does not know. The outcome is {@code Indeterminate}, because the command stays in the
  * log, and a member with a newer codec applies it. All members must therefore be able to decode the
- * same commands: upgrade them all before a client sends new ones. The member does not stop at such
- * a command, because one client could then stop the whole group.
+ * same commands: upgrade them all before a client sends new ones. The member does not stop at a
+ * command that it cannot decode, because one client could then stop the whole group.
  *
  * <p>A {@link LinkageError} or {@link VirtualMachineError} during decoding concerns only one
- * process, so that member stops applying instead, as if {@link #onCommand} had thrown the error. If
- * an answer cannot be encoded, the command still takes effect, and its client is told so.
+ * process. In that case the member does not ignore the command, but stops applying, as if {@link
+ * #onCommand} had thrown the error. If an answer cannot be encoded, the command still takes effect,
+ * and its client is told so.
  */
 @StableApi
 public abstract class TypedStateMachine<C, Q, A> implements StateMachine {

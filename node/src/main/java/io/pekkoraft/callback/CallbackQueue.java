@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A worker takes tasks until the queue is empty. Before it runs a task, it requests another
  * worker if more tasks are queued. A burst of short tasks therefore wakes few threads, and no task
- * waits behind a blocked one. A fixed pool would deadlock if all its callbacks waited for other
- * requests. Tasks run in no defined order. The queue needs no clock, so it also works on virtual
- * time.
+ * waits behind a blocked one. A pool of fixed size would deadlock if callbacks that wait for other
+ * requests occupied all its threads. Tasks run in no defined order. The queue needs no clock, so it
+ * also works on virtual time.
  */
 final class CallbackQueue implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackQueue.class);

@@ -62,7 +62,10 @@ public final class Completions implements Extension {
     return handed;
   }
 
-  /** Checks the exact class, because the JDK's minimal stages throw from {@code isDone}. */
+  /**
+   * Checks the stage's exact class first, because the JDK's minimal stages throw from {@code
+   * isDone}.
+   */
   private static boolean isComplete(CompletionStage<?> stage) {
     return stage.getClass() == CompletableFuture.class && stage.toCompletableFuture().isDone();
   }

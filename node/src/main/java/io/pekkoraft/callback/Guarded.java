@@ -48,7 +48,7 @@ public final class Guarded implements InvocationHandler {
     return type.cast(around(type, target, fallback, new AtomicBoolean()));
   }
 
-  @SuppressWarnings("ReferenceEquality") // callers skip work when they are given the fallback
+  @SuppressWarnings("ReferenceEquality") // callers recognize the fallback and skip work
   private static Object around(
       Class<?> type, Object target, Object fallback, AtomicBoolean hasWarned) {
     return target == fallback

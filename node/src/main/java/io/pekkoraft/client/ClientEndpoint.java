@@ -158,7 +158,7 @@ final class ClientEndpoint {
         look.waiting().stream().filter(id -> !caller.waiting.contains(id)).toList();
     ServedMember member = clients.member(look.group());
     ServedMember withheld = clients.withheldMember(look.group());
-    if (withheld != null) { // an internal group: it serves only member lookups
+    if (withheld != null) { // clients get only the addresses of an internal group
       withheld.look(
           view ->
               reply(
@@ -191,8 +191,8 @@ final class ClientEndpoint {
   }
 
   /**
-   * Returns the addresses of the members and of the leader, which may be missing from the member
-   * list.
+   * Returns the addresses of the members and of the leader. The leader is added because the member
+   * list may lack it.
    */
   private static List<String> addresses(View view) {
     return Stream.concat(view.members().stream(), Stream.of(view.leader()))

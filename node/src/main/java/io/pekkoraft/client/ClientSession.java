@@ -336,7 +336,7 @@ public final class ClientSession implements RaftSession {
       isSendingBacklog |= sendsBacklog;
       endIfClosedAndIdle();
     }
-    if (!turns.isEmpty()) { // avoids recursion: each command may end at once and release the next
+    if (!turns.isEmpty()) { // in a new task, because commands that end at once would recurse
       scheduler.execute(() -> turns.forEach(turn -> turn.complete(null)));
     }
     if (sendsBacklog) {
@@ -347,7 +347,7 @@ public final class ClientSession implements RaftSession {
   // --- keep-alives and closing
 
   private void scheduleKeepAlive() {
-    // This fails only if the process is shutting down. The session then expires.
+    // Scheduling fails only if the process is shutting down. The session then expires.
     scheduler.schedule(timeToLive.dividedBy(KEEP_ALIVES), this::keepAlive);
   }
 
@@ -387,7 +387,7 @@ public final class ClientSession implements RaftSession {
     if (!closed || closeSent || !isIdle()) {
       return;
     }
-    if (id == 0) { // no command was sent, so the session owns nothing
+    if (id == 0) { // the session never opened, so there is nothing to close
       endConfirmed.complete(true);
       return;
     }

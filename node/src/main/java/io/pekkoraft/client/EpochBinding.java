@@ -19,7 +19,7 @@ public final class EpochBinding {
   private final AtomicLong epoch;
 
   /**
-   * @param epoch 0 to bind to the epoch that serves the first request
+   * @param epoch the epoch to bind to, or 0 for the epoch that serves the first request
    */
   public EpochBinding(long epoch) {
     this.epoch = new AtomicLong(epoch);
@@ -31,7 +31,8 @@ public final class EpochBinding {
   }
 
   /**
-   * Returns whether the given epoch may serve a request, and binds to it if still unbound.
+   * Returns whether the given epoch may serve a request, and binds to that epoch if this binding is
+   * still unbound.
    *
    * @param present the current epoch, or 0 if the members report none. For 0 the result is always
    *     true

@@ -142,7 +142,7 @@ public final class ExpiryTimer implements Extension {
         entry.tell().run();
       } else if (!entry.queue().hasDeadlines()) {
         watched.remove(entry.number());
-        if (entry.queue().hasDeadlines()) { // a request came just before the removal
+        if (entry.queue().hasDeadlines()) { // a request arrived between check and removal
           watch(entry);
         }
       }

@@ -149,10 +149,11 @@ public final class GroupRoute implements EpochRoute {
    * Reports the local member's epoch to {@link #epochs}. The report counts even if the member has
    * no leader.
    *
-   * <p>If this node is the only configured member, a new epoch means that the node formed a group
-   * by mistake and has now abandoned that group. The new epoch then overrides the known one. On any
-   * other node, a change means that the member lost its data and joined whichever group it found.
-   * The new epoch then has no priority over the epochs that other members report.
+   * <p>If this node is the only configured member, a change of the member's epoch means that the
+   * node formed a group by mistake and has now abandoned that group. The new epoch then overrides
+   * the known one. On any other node, such a change means that the member lost its data and joined
+   * whichever group it found. The new epoch then has no priority over the epochs that other members
+   * report.
    */
   private synchronized void reportMemberEpoch() {
     long named = member == null ? 0 : member.epoch();
@@ -280,7 +281,7 @@ public final class GroupRoute implements EpochRoute {
     boolean isAnswer = result != null && request.type.failureOf(result) == null;
     synchronized (this) {
       if (!unanswered.remove(request)) {
-        return; // already abandoned; the result may just come from closing the remote client
+        return; // the request was abandoned, so its late result is ignored
       }
       wasRefused |= !isAnswer;
     }
@@ -299,7 +300,10 @@ public final class GroupRoute implements EpochRoute {
 
   // --- choosing between the local member and the remote client
 
-  /** Runs periodically while requests are pending or the local member is suspect. */
+  /**
+   * Probes the local member if it seems not to serve requests, and chooses the path for further
+   * requests. Runs periodically while requests are pending or the member is in doubt.
+   */
   private void watch() {
     RaftGroup own;
     boolean isInDoubt;
@@ -336,7 +340,8 @@ public final class GroupRoute implements EpochRoute {
 
   /**
    * Probes the local member with a read that a healthy follower answers without contacting the
-   * leader. A leader is not probed, because a remote client would send its requests there too.
+   * leader. A leader is not probed, because a remote client would send its requests to the same
+   * member.
    */
   private CompletionStage<Boolean> serves(RaftGroup own) {
     if (own.epoch() != epoch()) {

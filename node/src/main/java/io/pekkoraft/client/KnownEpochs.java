@@ -8,8 +8,9 @@ import java.util.function.LongPredicate;
 
 /**
  * The epochs that a client has seen, and the one that {@link EpochRule} allows it to use. All
- * routes from one client to its group share an instance. A <em>formation</em> is a newly formed
- * group together with the epochs that were recovered or restored from it. Thread-safe.
+ * routes from one client to its group share an instance. A <em>formation</em> is the epoch in which
+ * a group was formed, together with all epochs that descend from it by recovery or restore.
+ * Thread-safe.
  */
 public final class KnownEpochs {
   private final boolean staysInFormation;

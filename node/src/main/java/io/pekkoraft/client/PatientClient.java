@@ -87,7 +87,8 @@ public final class PatientClient {
   private static Outcome rejectedAsUnknown(Outcome ofKey) {
     return ofKey instanceof Outcome.Rejected rejected
         ? new Outcome.Indeterminate(
-            "an earlier call with this key may have applied it, and this call was rejected: "
+            "an earlier call with this key may have applied the command, and this call was"
+                + " rejected: "
                 + rejected.reason())
         : ofKey;
   }

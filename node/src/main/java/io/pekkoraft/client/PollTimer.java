@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the remote clients of a process when to poll their members. The clients share one timer,
- * whose ticks are called rounds, and one subscription to connection events. Both exist only while
- * there are clients. Thread-safe.
+ * whose ticks are called rounds, and one subscription to connection events. The timer and the
+ * subscription exist only while there are clients. Thread-safe.
  *
  * <p>An active client is notified in each round, unless polls are being throttled. A resting (idle)
  * client is notified once every {@link #IDLE_ROUNDS} rounds. With {@code pekko-raft.sleep.clients},
- * that interval is multiplied by the number of resting clients. When a member's process disconnects
- * or reconnects, all resting clients poll, because the process may have been replaced.
+ * that interval is multiplied by the number of resting clients, up to {@link #SLEEP_ROUNDS}. When a
+ * member's process disconnects or reconnects, all resting clients poll, because the process may
+ * have been replaced.
  */
 final class PollTimer {
   /**

@@ -30,7 +30,10 @@ abstract class QueuedRequest<R> implements ClientRequest {
   final CompletableFuture<R> answer = new CompletableFuture<>();
   final Duration timeout;
 
-  /** Set before any other thread sees the request; stays unset if the request is refused. */
+  /**
+   * The request's place in the queue's {@link RequestSlots}. It is set before any other thread sees
+   * the request, and stays {@code NONE} if the queue refuses the request.
+   */
   long slot = RequestSlots.NONE;
 
   private final RequestQueue queue;
@@ -181,8 +184,9 @@ abstract class QueuedRequest<R> implements ClientRequest {
   }
 
   /**
-   * Sets {@code taken} and then reads {@code done}. A thread that ends the request sets {@code
-   * done} and then reads {@code taken}, so at least one of the two threads sees the other's write.
+   * This method sets {@code taken} and then reads {@code done}. A thread that ends the request sets
+   * {@code done} and then reads {@code taken}, so at least one of the two threads sees the other's
+   * write.
    */
   @Override
   public boolean mayTakeEffect() {
@@ -259,7 +263,8 @@ abstract class QueuedRequest<R> implements ClientRequest {
   }
 
   private void finish(R result, Outcome reported) {
-    // A SKIP request keeps its bytes, because the leader parses them before it sets `taken`.
+    // A request to skip a command keeps its bytes, because the leader parses them before `taken` is
+    // set.
     if (!taken.get() && kind() != LogEntry.Kind.SKIP) {
       command = NOTHING; // Frees the bytes, since the member may keep the request for a long time.
     }

@@ -139,7 +139,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
   /**
    * Limits the unanswered requests of this client, and of all remote clients of the process. The
-   * queue cannot enforce the limit, because it does not hold requests that wait for a retry.
+   * queue cannot enforce these limits, because it does not hold requests that wait for a retry.
    * Commands of a session that the application opened are exempt, because they may renew or release
    * a lock. Such a session has its own limit.
    */

@@ -41,9 +41,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A client that has not been used for a while <i>rests</i>: the {@link PollTimer}, whose ticks
  * are called <i>rounds</i>, then notifies it only when a poll is due. The next request or health
- * check wakes the client. With {@code pekko-raft.sleep.clients}, the members' last answers may be
- * old by then. The client then polls the members again before it sends anything, since the group
- * may have another leader or be in another epoch.
+ * check wakes the client. If {@code pekko-raft.sleep.clients} is on, a resting client polls rarely,
+ * so the members' last answers may be old when it wakes. In that case it polls the members again
+ * before it sends anything, since the group may have another leader or be in another epoch.
  */
 final class RemoteClientActor {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteClientActor.class);
@@ -57,7 +57,7 @@ final class RemoteClientActor {
     CLOSE
   }
 
-  /** Called by the actor. */
+  /** Receives the actor's notifications and questions. The actor calls these methods. */
   interface Listener {
 
     /**
@@ -340,8 +340,8 @@ final class RemoteClientActor {
   }
 
   /**
-   * Counts the rounds that passed while the client was resting. After enough rounds without a
-   * reachable leader, requests go to a follower.
+   * Counts the rounds that passed while the client was resting. They matter because requests go to
+   * a follower after enough rounds without a reachable leader.
    */
   private void countRoundsOfRest() {
     if (isResting) {

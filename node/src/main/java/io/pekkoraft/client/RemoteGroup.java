@@ -136,7 +136,7 @@ final class RemoteGroup {
     whyNoContacts = NO_ADDRESS;
     discovered = processes;
     processes.stream()
-        .sorted() // the same in each run of a simulation
+        .sorted() // so that the order is the same in each run of a simulation
         .forEach(
             process -> {
               RemoteMember known = contacts.get(process);
@@ -188,7 +188,8 @@ final class RemoteGroup {
     } else {
       contact.trouble = epochs.whyNotUsed(contact.epoch);
       forgetIfLeader(contact);
-      // This member may be removed or cut off, but a peer may know the new epoch's leader.
+      // The member that answered is in another epoch, perhaps because it was removed or cut off.
+      // The members that it lists may still know the leader of the present epoch.
       view.members().forEach(this::add);
     }
   }
@@ -282,8 +283,9 @@ final class RemoteGroup {
   /**
    * Returns whether the view comes from a removed member whose pending requests should be resent
    * elsewhere at once. A removed member reports a commit index but no term. Such a member would
-   * leave the requests unanswered for an election timeout. Only the journal's clients ({@code
-   * AT_LEADER}) resend, because all their requests are idempotent.
+   * leave the requests unanswered for an election timeout. Only the journal's clients, which are
+   * those that use {@link WeakReads#AT_LEADER}, resend the requests, because all their requests are
+   * idempotent.
    */
   boolean abandons(View view) {
     return weakReads == WeakReads.AT_LEADER && view.term() == 0 && view.commitIndex() > 0;

@@ -15,7 +15,7 @@ public record Why(
     List<Event> refusedVotes,
     List<Event> changes) {
 
-  /** An event, with the number of times that it occurred in a row. */
+  /** An event, with the time since it last occurred and the number of its occurrences. */
   public record Event(double secondsAgo, long times, String what) {}
 
   public static Why of(Explanation why) {
