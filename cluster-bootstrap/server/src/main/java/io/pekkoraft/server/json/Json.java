@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between JSON and maps, lists, strings, numbers, booleans and null. It avoids Jackson's
- * data binding, which would become a dependency of every application that uses {@code
- * pekko-raft-cluster-bootstrap}.
+ * Converts between JSON and maps, lists, strings, numbers, booleans and null. It uses only
+ * Jackson's streaming API, because Jackson's data binding would become a dependency of every
+ * application that uses {@code pekko-raft-cluster-bootstrap}.
  */
 public final class Json {
   /** The deepest nesting of arrays and objects that is read. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * length of each string are checked during parsing, so that a small body cannot take much memory.
  */
 public final class RequestJson {
-  /** Enough for the largest value, 1 MiB, in Base64. */
+  /** Enough for the Base64 encoding of the largest value that can be stored, which has 1 MiB. */
   private static final int MAX_STRING_LENGTH = 1_400_000;
 
   private static final int MAX_NAME_LENGTH = 256;
@@ -52,7 +52,7 @@ public final class RequestJson {
                   .build())
           .build();
 
-  /** Thrown if a string is longer than the largest allowed value. */
+  /** Thrown if a JSON string exceeds the maximum length. */
   public static final class TooLongException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** A captured state whose snapshot can be aborted, to free the memory that the state holds. */
+/**
+ * Wraps a state that was captured for a snapshot. Writing that snapshot can be aborted, to free the
+ * memory that the captured state holds.
+ */
 final class AbandonableCapture implements CapturedState {
   private @Nullable CapturedState captured;
   private volatile boolean isAbandoned;

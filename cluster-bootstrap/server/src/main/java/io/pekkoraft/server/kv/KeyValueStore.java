@@ -42,7 +42,8 @@ public final class KeyValueStore implements StateMachine {
   /**
    * The state that this member has applied. It may lag behind the group.
    *
-   * <p>Read {@link #appliedIndex} first. Entries that are read afterwards are at least that recent.
+   * <p>Read {@link #appliedIndex} first. Keys and values that are read afterwards reflect at least
+   * that index.
    */
   public static final class View {
     private final CapturableMap<String, byte[]> map = new CapturableMap<>(View::heapBytes);
@@ -68,7 +69,10 @@ public final class KeyValueStore implements StateMachine {
       return isRestoring;
     }
 
-    /** Returns the index of the last applied command. Other log entries do not count. */
+    /**
+     * Returns the index of the last applied command. Log entries that are not commands of this
+     * store do not advance it.
+     */
     public long appliedIndex() {
       return appliedIndex;
     }

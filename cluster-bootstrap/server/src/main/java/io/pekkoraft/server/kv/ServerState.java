@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server's state machine, which combines a key-value store and the structures (maps, counters
- * and locks). If no structure has been used, a snapshot contains only the store's snapshot.
- * Otherwise it consists of the byte 2, the structures' snapshot and the store's snapshot.
+ * and locks). If no structure has been used, its snapshot is just the store's snapshot. Otherwise
+ * its snapshot consists of one byte with the value 2, the structures' snapshot and the store's
+ * snapshot.
  */
 public final class ServerState implements StateMachine, SessionUsage {
   /** The first byte of a snapshot with structures. A snapshot of the store alone begins with 1. */
@@ -95,8 +96,8 @@ public final class ServerState implements StateMachine, SessionUsage {
   }
 
   /**
-   * Returns the newest version of this state machine. Version 2 switches {@link Structures} to its
-   * own version 2. Version 3 adds {@link KeyValueCommand.Deletes} and {@link PrefixDeletion}.
+   * Returns the newest version of this state machine. Version 2 activates version 2 of {@link
+   * Structures}. Version 3 adds {@link KeyValueCommand.Deletes} and {@link PrefixDeletion}.
    */
   @Override
   public int newestVersion() {

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the members' HTTP addresses and transports. The group's configuration does not contain
- * this information.
+ * Provides each member's HTTP address, and the transport by which this node reaches that member.
+ * The group's configuration does not contain this information.
  */
 public interface MemberLocations {
   /** The name of the JSON field that marks a witness. */

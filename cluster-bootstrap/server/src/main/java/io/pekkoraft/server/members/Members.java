@@ -35,8 +35,8 @@ public final class Members {
   private static final int HEX = 16;
 
   /**
-   * The fields that a member may have in a request. Informational fields of {@code GET /members}
-   * are accepted and ignored.
+   * The fields that a member may have in a request. They include the purely informational fields
+   * that {@code GET /members} returns, which are ignored in a request.
    */
   private static final Set<String> KNOWN =
       Set.of(
@@ -268,7 +268,8 @@ public final class Members {
    * Lists the members and their roles. A leader also reports each member's replication progress.
    */
   public CompletionStage<MembersResponse> show() {
-    // status() returns the addresses stored in the log. Only why() returns the current ones.
+    // status() returns the members' addresses as the log stores them, which may be outdated. Only
+    // why() returns the current addresses.
     return group
         .status()
         .thenCombine(

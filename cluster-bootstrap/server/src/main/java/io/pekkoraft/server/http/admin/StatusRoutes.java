@@ -21,10 +21,10 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  * The routes that report on the node:
  *
  * <ul>
- *   <li>{@code GET /status}: its state, always with 200
- *   <li>{@code GET /why}: the reasons for that state in words, see {@link Why}
- *   <li>{@code GET /record}: the member's recent decisions and message headers, see {@link
- *       RaftGroup#record}; only for administrators
+ *   <li>{@code GET /status}: its state; the status code is always 200
+ *   <li>{@code GET /why}: a readable explanation of that state, see {@link Why}
+ *   <li>{@code GET /record}: the member's recent decisions and the headers of its recent messages,
+ *       see {@link RaftGroup#record}; only for administrators
  *   <li>{@code GET /metrics}: for Prometheus
  *   <li>{@code GET /ready}, {@code GET /alive}: 200 or 503, see {@link Probes}
  * </ul>

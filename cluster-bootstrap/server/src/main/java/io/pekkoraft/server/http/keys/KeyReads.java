@@ -64,8 +64,8 @@ public final class KeyReads {
   }
 
   /**
-   * Maps a refusal to a response. If a read timed out waiting for an index, the response reports
-   * the applied index.
+   * Maps a refusal to a response. If a read timed out while waiting for this node to apply a given
+   * index, the response reports the index that the node has applied.
    */
   private HttpResponse refused(Outcome why, ReadConsistency consistency) {
     return why instanceof Outcome.TimedOut late

@@ -32,11 +32,13 @@ import org.apache.pekko.stream.Materializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code PUT} and {@code DELETE /kv/KEY}, {@code POST /kv} with one write per line (see {@link
- * WriteLines}), and deletions by prefix. The header {@code Raft-Index} gives the write's log index.
+ * Handles {@code PUT} and {@code DELETE /kv/KEY}, {@code POST /kv} with one write per line (see
+ * {@link WriteLines}), and deletions by prefix. The header {@code Raft-Index} gives the write's log
+ * index.
  *
- * <p>These keys have no {@code ETag}, because each key would then need a revision in memory and in
- * snapshots. Only maps support conditional writes.
+ * <p>The keys under {@code /kv} have no {@code ETag}, because that would require storing a revision
+ * for each key, in memory and in snapshots. Only the keys under {@code /map} support conditional
+ * writes.
  */
 public final class KeyWrites {
   private final ServedNode node;
@@ -185,8 +187,8 @@ public final class KeyWrites {
   }
 
   /**
-   * Returns an error response, or null if there is room for the writes. A retry needs no room,
-   * unless part of its batch is still unwritten.
+   * Returns an error response, or null if there is room for the writes. A retried request needs no
+   * room if all of its writes have already been applied.
    */
   private @Nullable HttpResponse noRoom(List<Write> writes, IdempotencyKey once) {
     NodeLimits limits = node.limits();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads this node's local state, which may be stale. The header {@code Raft-Applied-Index} gives
- * the applied index.
+ * the last log index that this node has applied.
  *
  * <ul>
  *   <li>{@code GET /kv-local/KEY}: one value
@@ -89,8 +89,9 @@ public final class LocalReads {
   }
 
   /**
-   * An iterator that stores only its current key. The map's own iterator would retain deleted
-   * entries, or a whole replaced state, for as long as the client reads.
+   * An iterator that stores only its current key. The map's own iterator would keep deleted entries
+   * in memory for as long as the client reads. It would even keep the whole map after a snapshot
+   * has replaced it.
    */
   private static final class Cursor {
     private final KeyValueStore store;

@@ -43,8 +43,9 @@ final class ManyWrites {
   private static final int LENGTH_FIELD_BYTES = 6;
 
   /**
-   * Each command of a request has a part number. This is the number of the digest command, which
-   * writes nothing and binds the idempotency key to a digest of the whole request.
+   * The part number of the digest command. (Part numbers tell the commands of one request apart.)
+   * The digest command writes nothing. It binds the idempotency key to a digest of the whole
+   * request.
    */
   private static final int DIGEST_PART = -1;
 
@@ -90,8 +91,9 @@ final class ManyWrites {
     }
     // Each batch gets its own idempotency key, derived from the client's key. The digest command
     // and the first batch are proposed before the other batches, to check that the client has not
-    // used its key for a different request. If such an earlier request had several batches, the
-    // digest command is rejected. If it had only one command, the first batch is rejected.
+    // used its key for a different request. If an earlier request with this key had several
+    // batches, its digest differs, so the digest command is rejected. If it had only one command,
+    // that command had the same key as the first batch, so the first batch is rejected.
     String digest =
         IdempotencyKey.digest(commands.stream().map(part -> command(part.writes()).toBytes()));
     return propose

@@ -18,8 +18,9 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.japi.Pair;
 
 /**
- * {@code DELETE /kv} and {@code DELETE /map/MAP}, with {@code ?prefix=} or {@code ?all=true}.
- * Proposes one {@link PrefixDeletion} after another until no key with the prefix is left.
+ * Handles {@code DELETE /kv} and {@code DELETE /map/MAP}, with {@code ?prefix=} or {@code
+ * ?all=true}. Proposes one {@link PrefixDeletion} after another until no key with the prefix is
+ * left.
  */
 final class PrefixDeletes {
   private final RaftGroup group;
@@ -57,7 +58,8 @@ final class PrefixDeletes {
   }
 
   /**
-   * Returns the response for a group in which an older member cannot delete several keys at once.
+   * Returns the error response for the case that a member runs an older release, which cannot
+   * delete several keys at once.
    */
   static HttpResponse needsUpgrade() {
     return Problem.of(

@@ -27,9 +27,9 @@ public final class WriteLines {
   private static final String DELETE = "delete";
 
   /**
-   * The limit on JSON values per line. It is higher than a valid line needs. A line with an extra
-   * field therefore stays within the limit, and gets the more helpful error that describes the
-   * expected format.
+   * The maximum number of JSON values in a line. It is higher than a valid line needs, so that a
+   * line with an extra field gets an error that describes the expected format, and not an error
+   * about this limit.
    */
   private static final int MAX_VALUES = 32;
 
@@ -55,7 +55,7 @@ public final class WriteLines {
    * Returns the writes. If a key occurs on several lines, the last one wins. Empty lines are
    * skipped.
    *
-   * @throws RequestJson.TooLongException if a string is longer than any value may be
+   * @throws RequestJson.TooLongException if a string exceeds the maximum size of a value
    * @throws IllegalArgumentException if a line is malformed; the client gets the message
    */
   public static List<Write> parse(ByteString body) {

@@ -11,12 +11,15 @@ public record HeapShares(long heapBytes) {
   private static final long MIB = 1 << 20;
 
   /**
-   * The memory that the store can never use. It covers an idle node, the change history for
-   * watches, and the minimum needs of the log and of HTTP.
+   * The memory that the store can never use. It covers an idle node, the history of changes that is
+   * kept for watch requests, and the minimum needs of the log and of HTTP.
    */
   private static final long FIXED_BYTES = 80 * MIB;
 
-  /** Chosen so that a heap of 512 MiB retains 32 MiB of log, which is the library's default. */
+  /**
+   * Chosen so that a node with a heap of 512 MiB retains 32 MiB of log. 32 MiB is the library's
+   * default.
+   */
   private static final long HEAP_PER_LOG_BYTE = 14;
 
   private static final long HEAP_WITHOUT_LOG_BYTES = 64 * MIB;
@@ -52,14 +55,16 @@ public record HeapShares(long heapBytes) {
   }
 
   /**
-   * Returns the highest suitable {@code pekko-raft.retained-log-bytes}. The log may use four times
-   * that much.
+   * Returns the highest value of {@code pekko-raft.retained-log-bytes} that suits this heap. The
+   * log may grow to four times that value.
    */
   public long retainedLogBytes() {
     return Math.max(2 * MIB, (heapBytes - HEAP_WITHOUT_LOG_BYTES) / HEAP_PER_LOG_BYTE);
   }
 
-  /** Returns the highest suitable {@code pekko.http.server.max-connections}. */
+  /**
+   * Returns the highest value of {@code pekko.http.server.max-connections} that suits this heap.
+   */
   public long connections() {
     return Math.max(MIN_CONNECTIONS, (heapBytes - HEAP_WITHOUT_LOG_BYTES) / HEAP_PER_CONNECTION);
   }

@@ -6,7 +6,8 @@ import java.time.Duration;
 /**
  * The settings for idempotency keys.
  *
- * <p>A request cannot choose how long its key is kept, because all clients share the table.
+ * <p>A request cannot choose how long its key is kept, because all clients share one table of keys,
+ * whose size is limited.
  *
  * @param tableBytes the size limit for all keys and their stored answers
  * @param keptFor how long the answer to a write is remembered

@@ -56,8 +56,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * Returns the size of the largest possible reservation. A reservation above the limit is granted
-   * only while no other request holds memory.
+   * Returns the size of the largest possible reservation. It is twice the budget's limit, because a
+   * request may exceed that limit while no other request holds memory.
    */
   long maxLeaseBytes() {
     return 2 * limit;
@@ -95,7 +95,9 @@ public final class MemoryBudget {
 
     private Lease() {}
 
-    /** Sets the reservation. Returns false, and changes nothing, if there is no room. */
+    /**
+     * Sets the size of the reservation. Returns false, and changes nothing, if there is no room.
+     */
     public boolean resize(long wanted) {
       synchronized (MemoryBudget.this) {
         if (isClosed) {
@@ -109,7 +111,10 @@ public final class MemoryBudget {
       }
     }
 
-    /** Sets the reservation even beyond the limit, for an answer that cannot be refused. */
+    /**
+     * Sets the size of the reservation, even if that exceeds the budget. This is for a response
+     * that must be sent in any case.
+     */
     void force(long wanted) {
       synchronized (MemoryBudget.this) {
         if (!resize(wanted) && !isClosed) {
@@ -140,7 +145,7 @@ public final class MemoryBudget {
       }
     }
 
-    /** Ends {@link #dropWhenSlow}: the request no longer waits for its client. */
+    /** Undoes {@link #dropWhenSlow}: the request no longer waits for its client. */
     void keep() {
       synchronized (MemoryBudget.this) {
         abort = null;
@@ -196,7 +201,7 @@ public final class MemoryBudget {
       if (counted == 0) {
         leases.remove(this);
       } else if (leases.add(this)) {
-        noteProgress(); // a watch that had nothing to send is not a slow client
+        noteProgress(); // the time in which a stream had nothing to send must not count as slow
       }
     }
 

@@ -35,8 +35,8 @@ public final class RequestMemory {
       AttributeKey.create("pekko-raft-drop-connection", Runnable.class);
 
   /**
-   * The attribute with the connection's lease for input that the HTTP parser still buffers. See
-   * {@code UnparsedInput}.
+   * The attribute with the connection's memory reservation for input that the HTTP parser still
+   * buffers. See {@code UnparsedInput}.
    */
   public static final AttributeKey<MemoryBudget.Lease> INPUT_LEASE =
       AttributeKey.create("pekko-raft-input-lease", MemoryBudget.Lease.class);
@@ -48,7 +48,8 @@ public final class RequestMemory {
   private static final int ANSWER_COPIES = 2;
 
   /**
-   * Only responses above this size can be refused. Status, metrics and error responses are smaller.
+   * Only a response above this size is replaced by an error when the budget has no room for it.
+   * Status, metrics and error responses are smaller.
    */
   private static final int REFUSABLE_BYTES = 256 << 10;
 
@@ -92,7 +93,10 @@ public final class RequestMemory {
     return limits;
   }
 
-  /** Sets the reservation. Returns null on success, and otherwise an error response. */
+  /**
+   * Sets the size of the request's reservation. Returns null on success, and otherwise an error
+   * response.
+   */
   public @Nullable HttpResponse reserve(long bytes) {
     if (lease.resize(bytes)) {
       return null;

@@ -28,7 +28,7 @@ public record Usage(
         "the store is full",
         "writes that need more room are refused. Delete keys, or restart the nodes one by one with"
             + " a larger heap (-Xmx)"),
-    /** The fixed limit on all maps and counters together. */
+    /** The memory for all maps and counters together. Its limit does not depend on the heap. */
     MAPS(
         "bytes",
         "the maps are full",

@@ -15,13 +15,15 @@ public final class UsageReport {
   private UsageReport() {}
 
   /**
-   * Adds each resource to the explanation's list of queues. For each resource that is full, it also
-   * adds a description of the problem to the status's reason.
+   * Adds the usage of each resource to {@link Explanation#queues}, which lists how full each
+   * bounded queue or table is. For each resource that is full, it also appends a description of the
+   * problem to {@link RaftStatus#reason}.
    */
   public static Explanation addTo(Explanation why, List<Usage> usage) {
     Set<String> labels =
         usage.stream().map(one -> one.resource().label()).collect(Collectors.toSet());
-    // Drop the group's own entry for idempotency keys, because the node's limit is reached first.
+    // Both the group and the node report the usage of idempotency keys. Keep only the node's entry,
+    // because the node's limit is reached first.
     Stream<Explanation.Queue> others =
         why.queues().stream().filter(queue -> !labels.contains(queue.name()));
     return new Explanation(

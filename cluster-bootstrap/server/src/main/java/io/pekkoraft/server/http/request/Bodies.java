@@ -31,7 +31,8 @@ public final class Bodies {
 
   /**
    * A same-thread executor. Without an explicit executor, Pekko's Scala-backed stages run their
-   * callbacks in the common pool, which starts a thread per task on a machine with two processors.
+   * callbacks in the common pool, and on a machine with only two processors that means a new thread
+   * for each callback.
    */
   private static final Executor SAME_THREAD = Runnable::run;
 
@@ -103,9 +104,9 @@ public final class Bodies {
    * Collects a body. Memory is reserved as the bytes arrive, so a client cannot claim memory just
    * by announcing a length. After a refusal, the rest of the body is discarded.
    *
-   * <p>The bytes are kept in blocks. The G1 collector does not move large arrays, so large values
-   * fragment the heap. A single array of 8 MiB may then not fit, even if a quarter of the heap is
-   * free.
+   * <p>The bytes are kept in blocks. The G1 collector does not move large arrays, so large stored
+   * values fragment the heap. A single array for a body of 8 MiB might then not fit, even if a
+   * quarter of the heap is free.
    */
   private static final class Body {
     private static final int BLOCK_BYTES = 64 << 10;

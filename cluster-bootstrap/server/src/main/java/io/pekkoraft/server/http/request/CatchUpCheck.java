@@ -40,9 +40,9 @@ public final class CatchUpCheck {
   /**
    * Runs a write that may enlarge the store, either at once or after this node has caught up.
    *
-   * @param bytes the full size of the write, since a stale state cannot tell how much data it
-   *     replaces
-   * @param items the number of keys or locks that it writes
+   * @param bytes the full size of the write. The data that it overwrites is not subtracted, because
+   *     the local state may be stale.
+   * @param items the number of keys or locks in the write
    * @param write checks whether the store has room, and proposes the write; it is given the time
    *     that is left
    * @param refused builds the result if this node fails to catch up, in which case nothing is

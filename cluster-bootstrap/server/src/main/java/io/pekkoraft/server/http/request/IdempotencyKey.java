@@ -68,8 +68,9 @@ public record IdempotencyKey(String text, Duration keptFor) {
   }
 
   /**
-   * Returns whether this member has a stored answer for every part of the request. If so, proposing
-   * the parts again changes nothing.
+   * Returns whether this member has a stored answer for every part of the request. A part is one of
+   * the commands into which the request is split. If all are answered, proposing them again changes
+   * nothing.
    */
   public boolean isAnswered(ServerState state, int parts) {
     return isGiven() && IntStream.range(0, parts).mapToObj(this::ofPart).allMatch(state::knowsKey);
@@ -77,8 +78,9 @@ public record IdempotencyKey(String text, Duration keptFor) {
 
   /**
    * Returns the key for one command of a multi-command request. The result can collide with a key
-   * that a client has chosen. Despite that, the format must not change. Otherwise a retry at a node
-   * that runs another release would apply the command twice.
+   * that a client has chosen. Despite that, the format must not change. Otherwise nodes that run
+   * different releases would derive different keys, and a retry at another node would apply the
+   * command twice.
    */
   private String ofPart(int part) {
     return part == 0 ? text : text + "/" + part;

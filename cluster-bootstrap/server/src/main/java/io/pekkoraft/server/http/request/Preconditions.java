@@ -97,7 +97,8 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   }
 
   /**
-   * Returns the 304 or 412 response that replaces a read's response; empty if all conditions hold.
+   * Checks the conditions against the response to a read. If a condition does not hold, returns the
+   * 304 or 412 response to send instead. Otherwise the result is empty.
    */
   public Optional<HttpResponse> insteadOf(HttpResponse answer) {
     if (isEmpty() || !answer.status().isSuccess()) {

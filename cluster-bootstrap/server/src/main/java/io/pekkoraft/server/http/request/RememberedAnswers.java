@@ -30,11 +30,14 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  *
  * <p>Before a successful response is sent, it is stored as a replicated map entry with a time to
  * live. Members of every release support such entries, so a retry at any node finds the response.
- * If no response was stored, the retry runs again, which is safe because these requests name the
- * desired state.
+ * If no response was stored, the retry runs again, which is safe: each of these requests names the
+ * state that it wants to reach, so running it twice gives the same result.
  */
 public final class RememberedAnswers {
-  /** HTTP clients cannot access keys with this prefix, because a map's name is never empty. */
+  /**
+   * HTTP clients cannot access keys with this prefix, because their keys are stored as {@code
+   * MAP/KEY}, and the name of a map is never empty.
+   */
   private static final String PREFIX = "/idempotency/";
 
   /**
@@ -65,8 +68,7 @@ public final class RememberedAnswers {
     }
     String key = PREFIX + call.once().text();
     String digest = digest(call, body);
-    // If the request finishes in time but storing its response does not, the client still gets the
-    // response.
+    // The client gets the response even if the timeout expires while the response is being stored.
     CompletableFuture<HttpResponse> done = new CompletableFuture<>();
     return lookUp(group, key, digest)
         .thenCompose(
@@ -97,8 +99,9 @@ public final class RememberedAnswers {
         .status()
         .thenCompose(
             status ->
-                // Omit the lookup if the member has stopped applying commands. It answers no
-                // reads until the failing command is skipped.
+                // Omit the lookup if the member has stopped applying commands. Such a member
+                // answers no reads, so the lookup would block the request that skips the failing
+                // command.
                 status.stopped() != null
                     ? CompletableFuture.completedFuture(Optional.<HttpResponse>empty())
                     : group

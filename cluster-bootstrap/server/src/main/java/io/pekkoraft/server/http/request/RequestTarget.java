@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * {@code .} and {@code ..}, even if they are percent-encoded. A key may contain such segments, and
  * removing them would turn it into a different key.
  *
- * @param path the percent-decoded path; a plus sign is not decoded as a space
+ * @param path the percent-decoded path; a plus sign stays a plus sign and does not become a space
  * @param query the raw query string; null if there is none
  */
 public record RequestTarget(String path, @Nullable String query) {
@@ -32,7 +32,7 @@ public record RequestTarget(String path, @Nullable String query) {
     String path = end < 0 ? target : target.substring(0, end);
     String query = end < 0 ? null : target.substring(end + 1);
     if (query != null) {
-      var unused = decoded(query); // rejects invalid UTF-8, which Pekko would replace
+      var unused = decoded(query); // rejects invalid UTF-8, which Pekko would turn into U+FFFD
     }
     return new RequestTarget(decoded(withoutHost(path)), query);
   }

@@ -38,8 +38,8 @@ public record Route(
     IDEMPOTENCY_KEY,
     /**
      * Unknown parameters, which the response lists as ignored. Only status routes accept them:
-     * monitors add parameters of their own, and refusing those would take a healthy node out of
-     * service.
+     * monitoring tools add parameters of their own, and would consider a healthy node to be down if
+     * their requests were refused.
      */
     OTHER_PARAMETERS
   }

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Tracks the requests that wait for a majority. A stopping server answers them with an unknown
- * outcome before it closes their connections.
+ * Tracks the HTTP requests that are waiting for a majority of the group to answer. When the server
+ * stops, it tells their clients that the outcome is unknown, and then closes their connections.
  */
 public final class WaitingRequests {
   private static final Outcome UNKNOWN =

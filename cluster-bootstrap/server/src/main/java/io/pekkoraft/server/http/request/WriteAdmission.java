@@ -22,8 +22,8 @@ import java.util.function.Supplier;
  */
 public final class WriteAdmission {
   /**
-   * How far a write may exceed the limit of a store that is not yet full. The margin is enough for
-   * one value of the maximum size.
+   * While the store is not yet full, a write may take it this many bytes beyond its limit. The
+   * margin is enough for one value of the maximum size.
    */
   private static final long OVERDRAFT_BYTES = (2 << 20) + 4096;
 
@@ -80,8 +80,9 @@ public final class WriteAdmission {
   }
 
   /**
-   * Proposes a map, counter or lock command if there is room for it. A lock request is always
-   * proposed. The caller must check {@link #admitsOwner} if that request would add an owner.
+   * Proposes a map, counter or lock command if there is room for it. This method does not check the
+   * room for a lock command. If such a command would add an owner of the lock, the caller must
+   * check {@link #admitsOwner} first.
    */
   public static CompletionStage<Outcome> propose(
       RequestMemory memory, Command command, Supplier<CompletionStage<Outcome>> proposal) {

@@ -87,7 +87,7 @@ public final class AnswerChunks implements Iterator<ByteString> {
   @Override
   public boolean hasNext() {
     if (!parts.hasNext()) {
-      parts = Collections.emptyIterator(); // so that an idle watch does not retain the values
+      parts = Collections.emptyIterator(); // so that an idle stream does not retain sent values
     }
     return parts.hasNext();
   }

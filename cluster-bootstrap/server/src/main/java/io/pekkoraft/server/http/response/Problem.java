@@ -26,8 +26,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * <ul>
  *   <li>{@code "no"}: the request certainly had no effect
  *   <li>{@code "unknown"}: the request may take effect
- *   <li>{@code "partly"}: only some writes took effect, or new members were added but do not vote
- *       yet
+ *   <li>{@code "partly"}: only some of the request's writes took effect, or the request added new
+ *       members that do not vote yet
  * </ul>
  */
 public final class Problem {
@@ -155,8 +155,9 @@ public final class Problem {
   }
 
   /**
-   * Returns the response for a proposal that was not committed. A reused idempotency key gives 409,
-   * and not the 422 of the IETF draft, because clients of version 0.2.0 rely on 409.
+   * Returns the response for a proposal that was not committed. An idempotency key that was already
+   * used for a different request gives status 409. The IETF draft for the {@code Idempotency-Key}
+   * header suggests 422, but clients of version 0.2.0 rely on 409.
    *
    * @throws IllegalArgumentException if the proposal was committed
    */
@@ -211,8 +212,8 @@ public final class Problem {
   }
 
   /**
-   * Returns the response for a batch that did not fully succeed. Every key that is absent from both
-   * {@code notWritten} and {@code unknown} was written.
+   * Returns the response for a batch that did not fully succeed. A key of the batch was written
+   * unless it is listed in {@code notWritten} or {@code unknown}.
    */
   public static HttpResponse ofMany(
       Outcome first, int written, List<String> notWritten, List<String> unknown) {

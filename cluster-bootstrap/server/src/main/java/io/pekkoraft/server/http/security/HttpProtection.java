@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authenticates and authorizes HTTP requests.
  *
- * <p>If a token or client certificate authorities are configured, writes and administration need
- * those credentials, and optionally reads do too. Even requests from a loopback address need them,
- * because the node cannot reliably distinguish a local proxy from a local user.
+ * <p>The node can be configured to require credentials: a token, or a client certificate from a
+ * trusted authority. Writes and administration then need the credentials, and optionally reads do
+ * too. Even requests from a loopback address need them, because the node cannot reliably
+ * distinguish a local proxy from a local user.
  *
  * <p>If no credentials are configured, any client may read, and any client except a cross-origin
- * web page may write. Only users of the node's own machine may then administer it: see {@link
+ * web page may write. Only users on the same machine may then administer the node: see {@link
  * RequestOrigin}. Health probes never need credentials.
  */
 public final class HttpProtection {
@@ -111,7 +112,7 @@ public final class HttpProtection {
    * Returns a copy that trusts the given host names and origins.
    *
    * @param ownHosts names by which users of this machine may reach the node
-   * @param allowedOrigins web pages that may write
+   * @param allowedOrigins the origins of the web pages that may send writes
    * @throws IllegalArgumentException if an origin is malformed
    */
   public HttpProtection withKnownNames(List<String> ownHosts, List<String> allowedOrigins) {

@@ -19,7 +19,8 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
  * of others.
  *
  * @param ownHosts names of this machine in addition to {@code localhost} and the loopback addresses
- * @param allowedOrigins web pages that may write, as {@code https://host:port}
+ * @param allowedOrigins the origins of the web pages that may send writes, as {@code
+ *     https://host:port}
  */
 record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
   private static final Pattern LOOPBACK_HOST =
@@ -70,9 +71,9 @@ record RequestOrigin(Set<String> ownHosts, Set<String> allowedOrigins) {
   }
 
   /**
-   * Returns whether the request comes from a web page that is not allowed to write. Comparing the
-   * origin with the {@code Host} header is not enough, because DNS rebinding can point any name at
-   * this node.
+   * Returns whether the request comes from a web page that is not allowed to write. A page counts
+   * as the node's own only if its origin equals the {@code Host} header and also names this
+   * machine. Equality alone is not enough, because DNS rebinding can point any name at this node.
    */
   boolean isForeignPage(HttpRequest request) {
     String origin = lower(request.getHeader("Origin").map(HttpHeader::value).orElse(""));

@@ -31,8 +31,8 @@ public final class ItemJson {
    * Renders one entry. A binary value is encoded in Base64, and a deleted key has the value null.
    *
    * @param prefix the part of the stored key that is omitted from the output
-   * @param more further fields. Their names must sort between "base64" and "value", so that the
-   *     object's fields stay in alphabetical order
+   * @param more further fields of the JSON object. Their names must sort between "base64" and
+   *     "value", so that the object's fields stay in alphabetical order
    */
   public static Stream<Supplier<String>> object(String prefix, Item item, Map<String, ?> more) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>(more);

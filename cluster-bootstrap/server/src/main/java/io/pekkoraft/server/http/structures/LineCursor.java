@@ -4,10 +4,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The position from which an HTTP watch resumes. A watch sends one line for each change, and a
- * revision can have several changes. A revision number alone is not enough: the connection can
- * break between two lines of the same revision, and revision numbers are reused after a restore or
- * a recovery, each of which starts a new epoch.
+ * The position from which an HTTP watch of a map resumes. A watch streams one line for each changed
+ * key, and several keys can change in one revision. A revision number alone is not enough to
+ * resume, for two reasons. The connection can break between two lines of the same revision. Also,
+ * revision numbers are reused in the new epoch that follows a restore or a recovery.
  *
  * @param epoch the revision's epoch; 0 if it is unknown
  * @param revision the last revision whose changes have all been sent

@@ -108,8 +108,8 @@ final class LockRoute {
               + " the header, since the release is safe to repeat");
     }
     // A member that runs an older version cannot release by token, so this node checks the token
-    // and then releases the lock. The two steps are not atomic, but the check still catches a
-    // request that was delayed on its way to this node.
+    // and then releases the lock. The two steps are not atomic, but the check still keeps a release
+    // that reaches this node late from ending a newer grant.
     Query state = new Query(Query.Kind.LOCK, name, asked.owner(), 0);
     return waiting.await(
         () ->
@@ -139,10 +139,11 @@ final class LockRoute {
 
   /**
    * One request to acquire a lock or a permit. If it has to wait, the state machine queues it, and
-   * the response reports whether it was granted or has expired. If {@code queue=} is longer than
-   * {@code wait=}, the response may be sent while the request is still queued. A queued request is
-   * left to expire and never withdrawn, because a delayed withdrawal could revoke a later grant to
-   * the same owner.
+   * the response reports whether it was granted or has expired. The parameter {@code wait=} limits
+   * how long the response is delayed, and {@code queue=} limits how long the request stays queued.
+   * If {@code queue=} is the longer one, the response may be sent while the request is still
+   * queued. A queued request is left to expire and never withdrawn, because a delayed withdrawal
+   * could revoke a later grant to the same owner.
    */
   private final class Acquisition {
     private final StructureRequest asked;

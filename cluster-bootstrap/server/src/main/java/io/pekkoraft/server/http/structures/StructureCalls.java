@@ -82,8 +82,8 @@ final class StructureCalls {
   }
 
   /**
-   * Proposes the command if the store has room for it. A retry of an answered request needs no
-   * room.
+   * Proposes the command if the store has room for it. A retried request needs no room if the group
+   * has already stored its answer.
    */
   CompletionStage<CallResult> ask(StructureRequest asked, Command command, Duration within) {
     byte[] bytes = Layout.command(command);

@@ -20,8 +20,8 @@ public final class StructureJson {
   private static final byte[] NO_BYTES = {};
 
   /**
-   * The limit on JSON values in a body. An update has up to 1,000 conditions and 1,000 changes, and
-   * each of them takes a few JSON values.
+   * The maximum number of JSON values in a body. An update has up to 1,000 conditions and 1,000
+   * changes, and each of them takes a few JSON values.
    */
   private static final int MAX_VALUES = 10_000;
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.util.ByteString;
 
-/** A request for a structure, with its query parameters. */
+/** An HTTP request for a map, counter or lock, with access to its query parameters. */
 record StructureRequest(
     HttpRequest request, RaftGroup group, IdempotencyKey once, ByteString body) {
   private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");

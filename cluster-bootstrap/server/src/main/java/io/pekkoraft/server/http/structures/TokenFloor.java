@@ -11,13 +11,15 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Keeps fencing tokens growing across a restore or a recovery, each of which starts a new epoch,
- * even if a lock request carries no timestamp.
+ * Ensures that the fencing tokens of locks keep growing after a restore or a recovery, even if lock
+ * requests carry no timestamp.
  *
- * <p>A token is never lower than the wall-clock timestamp in its command, so tokens keep growing
- * after a restore. A request with an {@code Idempotency-Key} cannot carry a timestamp, because its
- * retry must be the identical command. All locks share one token counter, so this node raises that
- * counter once per epoch, by briefly acquiring a dummy lock with the current timestamp.
+ * <p>A restore or a recovery starts a new epoch, and can set the token counter back. Normally that
+ * is harmless, because a lock command carries a wall-clock timestamp, and the granted token is
+ * never lower than that timestamp. A request with an {@code Idempotency-Key} cannot carry a
+ * timestamp, because its retry must be the identical command. All locks share one token counter, so
+ * this node raises that counter once per epoch, by briefly acquiring a dummy lock with the current
+ * timestamp.
  */
 final class TokenFloor {
   private static final String NAME = "pekko-raft/token-floor";

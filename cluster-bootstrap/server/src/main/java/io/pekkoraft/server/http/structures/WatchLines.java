@@ -22,8 +22,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response body of a watch: a line of JSON for each change, and a last line that says why the
- * watch ended. Every line has a cursor from which the client can resume.
+ * The streamed response body of a request that watches a map: a line of JSON for each change, and a
+ * last line that says why the watch ended. Every line has a cursor from which the client can
+ * resume.
  */
 final class WatchLines {
   /** An idle watch sends a line at this interval, because proxies close silent connections. */
