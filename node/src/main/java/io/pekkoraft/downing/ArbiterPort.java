@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The information that an {@link Arbiter} needs from its process. */
 public interface ArbiterPort {
 
-  /** The state of the connection to an admitted node. */
+  /** The state of the connection to a node that the arbiter has admitted to the Cluster. */
   enum Sign {
     NONE,
     ANSWERS,
@@ -17,10 +17,12 @@ public interface ArbiterPort {
     REPLACED
   }
 
-  /** The epoch of the coordination group's member in this process, or 0 while it is unknown. */
+  /**
+   * The coordination group's epoch, as this process's member knows it, or 0 while it is unknown.
+   */
   long epoch();
 
-  /** Returns this member's applied state. */
+  /** Returns the coordination group's table, as far as this process's member has applied it. */
   TableView table();
 
   /**

@@ -17,12 +17,13 @@ import java.util.function.Predicate;
  * Tracks the nodes that the {@link Arbiter} has <em>barred</em>, which means that they get no more
  * leases. It decides when each of them may be expelled.
  *
- * <p>An expulsion is delayed at least by the short wait of {@link DowningTimes}, so that the node's
- * message handlers have finished. This guarantee depends only on the clocks. If the node may be
- * running without knowing that it is barred, the long wait applies, so that the node can also stop
- * its streams and other work. If the node has left the Cluster, the expulsion also waits for the
- * <em>removal margin</em>, which is the time for which a node may keep working after its removal.
- * That wait is skipped if the node's work is known to have ended.
+ * <p>After the node's last lease has ended, its expulsion is delayed at least by the <em>short
+ * wait</em> of {@link DowningTimes}, which lets the node's message handlers finish. This guarantee
+ * depends only on the clocks. If the node may be running without knowing that it is barred, the
+ * <em>long wait</em> applies, so that the node can also stop its streams and other work. If the
+ * node has left the Cluster, the expulsion also waits for the <em>removal margin</em>, which is the
+ * time for which a node may keep working after its removal. The margin is skipped if the node's
+ * work is known to have ended.
  *
  * <p>Only the short wait applies to a node that Pekko has downed. This case must be quick: it
  * occurs whenever a node restarts at the same address, and no shard can start until the old node is
@@ -33,8 +34,8 @@ import java.util.function.Predicate;
  */
 final class BarredNodes {
   /**
-   * @param atNanos the time of the grant on the arbiter's clock
-   * @param echoNanos the send time of the report on the node's clock
+   * @param atNanos the time at which the lease was granted, on the arbiter's clock
+   * @param echoNanos the time at which the node sent its request for the lease, on the node's clock
    */
   private record Grant(long atNanos, long echoNanos) {}
 
@@ -49,8 +50,8 @@ final class BarredNodes {
   private final Set<ClusterNode> ended = new HashSet<>();
 
   /**
-   * The latest lease granted to each node. The map is kept across terms, because voters may
-   * re-elect a leader before its old lease has expired.
+   * The latest lease granted to each node. The map is kept across terms, because this member may be
+   * re-elected before the leases that it granted have expired.
    */
   private final Map<ClusterNode, Grant> grants = new HashMap<>();
 
@@ -89,7 +90,7 @@ final class BarredNodes {
 
   /**
    * Records a removal margin. The cause of the expulsion changes from {@code DOWNED} to {@code
-   * LEFT}. From that cause, the other nodes know that the arbiter has already waited for the
+   * LEFT}. The cause {@code LEFT} tells the other nodes that the arbiter has already waited for the
    * margin.
    */
   void onMargin(Margin margin, long nowNanos) {
@@ -141,9 +142,9 @@ final class BarredNodes {
   }
 
   /**
-   * Records that a node has given up its lease for good. A node that runs a release before 0.5.0
-   * does so a few seconds after its removal, even if it is still busy, so its removal margin still
-   * applies.
+   * Records that a node has given up its lease for good. Before release 0.5.0, a node gives up its
+   * lease a few seconds after its removal, even if it is still busy. The removal margin therefore
+   * still applies to such a node.
    */
   void onResigned(Report report, long nowNanos) {
     resignedNanos.putIfAbsent(report.node(), nowNanos);
@@ -158,7 +159,7 @@ final class BarredNodes {
    */
   void onRefusal(Report report) {
     if (!report.canWait() && times.olderStopAfterNanos() <= DowningTimes.SHORT_NANOS) {
-      shortenWait(report.node()); // The node uses the short timeouts of 0.3.0.
+      shortenWait(report.node()); // The node uses the short timeouts of release 0.3.0.
     }
     Grant last = grants.get(report.node());
     long lastsNanos = times.electionNanos() + times.openNanos();

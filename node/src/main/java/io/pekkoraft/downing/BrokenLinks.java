@@ -67,8 +67,9 @@ final class BrokenLinks {
   /**
    * Returns the nodes to expel now.
    *
-   * @param reports the reports of the lease holders, oldest node first
-   * @param isAbsent matches admitted nodes without a recent report
+   * @param reports the reports of the nodes that hold a node lease, oldest node first
+   * @param isAbsent matches nodes that the {@link Arbiter} has admitted, but that have not reported
+   *     recently
    * @param isStranger matches Cluster nodes that have never requested a lease
    */
   List<ClusterNode> decide(
@@ -116,7 +117,7 @@ final class BrokenLinks {
     stuck = chosen.isEmpty();
     description = named(lasting);
     if (stuck) {
-      agesNanos.clear(); // The next attempt comes after another wait.
+      agesNanos.clear(); // The next attempt comes after another heal-within period.
     }
     return chosen;
   }

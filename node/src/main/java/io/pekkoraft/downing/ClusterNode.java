@@ -4,7 +4,8 @@ package io.pekkoraft.downing;
  * One run of a process in a Pekko Cluster.
  *
  * @param address in the form {@code pekko://system@host:port}
- * @param uid the random number that Pekko draws at each start, which is enough to identify the node
+ * @param uid the random number that Pekko draws at each start of the process. This number alone
+ *     identifies the node
  */
 public record ClusterNode(String address, long uid) {
   public ClusterNode {

@@ -8,7 +8,10 @@ import java.util.List;
  */
 public interface ClusterPort {
 
-  /** Whether this node's own failure detector and remoting can reach a member. */
+  /**
+   * Whether this node can reach a Cluster member, according to its own failure detector and
+   * remoting.
+   */
   boolean reaches(ClusterNode member);
 
   /** Whether a Raft member in this process has failed, and so does not take part in its group. */
@@ -16,7 +19,7 @@ public interface ClusterPort {
     return false;
   }
 
-  /** Returns the Raft groups that have a member in this process, as far as they are known yet. */
+  /** Returns the Raft groups that are known so far to have a member in this process. */
   default List<Majorities.Group> groups() {
     return List.of();
   }
@@ -69,6 +72,6 @@ public interface ClusterPort {
     return false;
   }
 
-  /** Announces an expulsion. It is called once for each expulsion. */
+  /** Announces that a node has been expelled. The agent calls this once for each expulsion. */
   void expelled(Expulsion expulsion);
 }

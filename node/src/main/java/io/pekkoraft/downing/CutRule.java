@@ -14,9 +14,9 @@ import java.util.Set;
  * <p>Nodes without a lease do no work, so expelling any number of them is preferred to expelling
  * one running node.
  *
- * <p>Every Raft group must keep a majority without the chosen nodes. That check does not assume
- * that a group can transfer its leadership first, because the broken links may prevent the
- * transfer.
+ * <p>Every Raft group must keep a majority without the chosen nodes. The rule does not count on a
+ * chosen node transferring its leadership before it is expelled, because the broken links may
+ * prevent the transfer.
  */
 final class CutRule {
   /** The problem is NP-hard, so the search returns its best result after this many steps. */
@@ -60,7 +60,7 @@ final class CutRule {
 
   /**
    * @param nodes the candidates, oldest first, including both ends of each link
-   * @return empty if every choice would cost a group its majority
+   * @return the nodes to expel, or an empty list if every choice would cost a group its majority
    */
   static List<ClusterNode> fewest(
       List<ClusterNode> nodes,

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
  * A message between a Cluster node and the {@link Arbiter}, which grants node leases and expels
  * nodes. It may be lost, repeated, reordered or relayed.
  *
- * <p>Node leases do not reuse the messages of the protocol for singletons and named leases. An
- * expulsion must be final, but in that protocol a leader of release 0.2.0 would grant a revoked
- * lease again to the next process that asks.
+ * <p>Node leases do not reuse the messages of the protocol for singletons and named leases, because
+ * an expulsion must be final. In that protocol, a leader that runs release 0.2.0 would grant a
+ * revoked lease again to the next process that asks for it.
  */
 public sealed interface DowningMessage {
 
-  /** Returns the node that sends the report or receives the verdict. */
+  /** Returns the node that sends this {@link Report} or receives this {@link Verdict}. */
   ClusterNode node();
 
-  /** The epoch of the coordination group that the sender belongs to. */
+  /** The epoch of the coordination group, as the sender knows it. */
   long epoch();
 
   /**
@@ -44,28 +44,31 @@ public sealed interface DowningMessage {
   /**
    * A node's request for a lease, with its view of the Cluster.
    *
-   * @param epoch the epoch of the coordination group that the node is bound to; 0 if it has none
+   * @param epoch the one epoch of the coordination group from which the node accepts leases; 0 if
+   *     the node knows no epoch yet
    * @param sentNanos the send time on the node's clock
    * @param lacksLease true if the node has stopped its work, has been paused for a long time, or
    *     has never had a lease
    * @param hadOutage true if the node has lacked a lease for so long that a working leader would
    *     have expelled it. The flag stays set for a while after the next lease arrives
-   * @param logDecides false while the node still has another downing provider
+   * @param logDecides true if pekko-raft is the node's downing provider, and false while the node
+   *     still uses another provider
    * @param hasFailedMember true if a Raft member in the node's process has failed
    * @param resigned the reason why the node has stopped its work for good, or null if it has not
    * @param members the UIDs of the Cluster members that the node knows
    * @param departed the Cluster members that were downed or removed, but are not yet known to be
    *     expelled
    * @param unreachable the Cluster members that this node itself cannot reach
-   * @param canWait false if the node, or a member that relays the report, runs release 0.3.0
+   * @param canWait true if the node can use the configured timeouts. It is false if the node, or a
+   *     member that relays the report, runs release 0.3.0, whose timeouts are shorter
    * @param hasStopped true if no entity or singleton is left on the node
    * @param lost the nodes that have been unreachable for {@code stop-after}
-   * @param groups the groups with a member in the node's process; empty while the node sees no
-   *     fault
+   * @param groups the Raft groups with a member in the node's process; empty while the node has a
+   *     lease and reaches all Cluster members
    * @param margins the removal margins of the departed nodes that Pekko removed without downing
    *     them
-   * @param strangers the Cluster members whose UIDs the latest {@link Verdict} listed as strangers,
-   *     now with their addresses
+   * @param strangers the Cluster members that the latest {@link Verdict} listed by UID as neither
+   *     admitted nor expelled. The report adds their addresses
    * @param isMostlyPaused true if the node has lately been without a lease for most of the time,
    *     even if it has one now
    */
@@ -92,8 +95,8 @@ public sealed interface DowningMessage {
       implements DowningMessage {
 
     /**
-     * Returns the UIDs of all nodes in this report that the sender must hear about if they are
-     * expelled. A UID may appear more than once.
+     * Returns the UIDs of the sender, its Cluster members and the departed nodes. The sender must
+     * be told if any of them is expelled. A UID may appear more than once.
      */
     Stream<Long> mentioned() {
       Stream<ClusterNode> further = Stream.concat(Stream.of(node), departed.stream());
@@ -110,14 +113,14 @@ public sealed interface DowningMessage {
    * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
    * @param refusal the reason for refusing the lease, or empty
    * @param expelled the expelled nodes among those that the report mentions
-   * @param isPatient false if the node must use the timeouts of 0.3.0, because a member of that
-   *     release could become leader
+   * @param isPatient false if the node must use the shorter timeouts of release 0.3.0, because a
+   *     member that runs that release could become leader
    * @param isBarred true if the node is about to be expelled
    * @param holdsShards true if the node must start no shards, because the handoff of some node is
    *     overdue
    * @param handedOff the UIDs of those departed nodes whose handoff is complete
-   * @param strangers the UIDs of those Cluster members that are neither admitted nor expelled. The
-   *     arbiter needs their addresses to expel them
+   * @param strangers the UIDs of those Cluster members that the arbiter has neither admitted nor
+   *     expelled. The arbiter needs their addresses to expel them
    */
   record Verdict(
       ClusterNode node,

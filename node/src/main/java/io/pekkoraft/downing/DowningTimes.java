@@ -7,12 +7,13 @@ import io.pekkoraft.rules.ClockDrift;
  *
  * <p>When a node's lease has ended, the {@link Arbiter} waits before it expels the node. During the
  * <em>short wait</em> the node closes its <em>gate</em>, which stops message delivery to its
- * entities and singletons. Their handlers therefore never overlap with those of their replacements
- * on other nodes. The <em>long wait</em> also lets a running node stop all its other work.
+ * entities and singletons. So these actors never handle messages at the same time as their
+ * replacements on other nodes. The <em>long wait</em> also lets a running node stop all its other
+ * work.
  *
- * <p>Nodes use the shorter timeouts of release 0.3.0 while a member of that release is present.
- * That member could become the arbiter, and would expel a node as soon as those shorter timeouts
- * have passed.
+ * <p>Nodes use the shorter timeouts of release 0.3.0 while any Raft member runs that release. That
+ * member could become the arbiter, and would expel a node as soon as those shorter timeouts have
+ * passed.
  *
  * @param electionNanos the election timeout, which is longer than any lease that this member grants
  * @param olderStopAfterNanos the value of {@code stop-after} that release 0.3.0 would use with the
@@ -27,7 +28,10 @@ public record DowningTimes(
     double driftBound) {
   private static final long SECOND = 1_000_000_000;
 
-  /** The default of {@code stop-after} in 0.3.0, and the longest time that the gate stays open. */
+  /**
+   * The default of {@code stop-after} in release 0.3.0. It is also the longest time that the gate
+   * stays open after a lease has ended.
+   */
   public static final long SHORT_NANOS = SECOND;
 
   /**
@@ -47,7 +51,7 @@ public record DowningTimes(
    */
   static final long PAUSE_IN_SHUTDOWN_NANOS = 3 * SECOND;
 
-  /** The times that an arbiter of 0.3.0 relies on. */
+  /** Returns the durations that an arbiter assumes if it runs release 0.3.0. */
   DowningTimes older() {
     return new DowningTimes(
         electionNanos,
@@ -78,9 +82,9 @@ public record DowningTimes(
   }
 
   /**
-   * How long a node that has left may keep working after its removal. With the default settings
-   * this equals {@link #RESOLVER_MARGIN_NANOS}. It grows in proportion to a longer {@code
-   * stop-after}.
+   * How long a node that has left the Cluster may keep working after its removal. With the default
+   * settings this equals {@link #RESOLVER_MARGIN_NANOS}. If {@code stop-after} is set above its
+   * default, the margin grows in proportion.
    */
   long removalMarginNanos() {
     return Math.min(stopAfterNanos, Math.max(RESOLVER_MARGIN_NANOS, stopAfterNanos / 9 * 4));

@@ -31,8 +31,8 @@ final class Evidence {
   }
 
   /**
-   * @param canSpare tests whether all groups keep their majority without a node. If they do not,
-   *     the node is not declared dead merely because it is unreachable
+   * @param canSpare tests whether all groups keep their majority without a node. If a group needs
+   *     the node, being unreachable is not enough for the node to count as dead
    */
   List<ClusterNode> dead(
       Roster roster,
@@ -42,8 +42,8 @@ final class Evidence {
     List<ClusterNode> admitted = roster.admitted();
     long reporting = admitted.stream().filter(recent::containsKey).count();
     boolean allHaveRestarted = allHaveRestarted(reporting, roster, recent, nowNanos);
-    // A refused connection suggests a crash, but a firewall can cause it too. So refusals count
-    // only while at least half of the nodes still report.
+    // A refused connection suggests a crash, but a firewall can cause it too. So a refused
+    // connection counts as evidence only while at least half of the nodes still report.
     boolean believesRefusals = 2 * reporting >= admitted.size();
     return admitted.stream()
         .filter(node -> tracker.hasMissedRenewals(node, nowNanos))
@@ -59,8 +59,8 @@ final class Evidence {
   }
 
   /**
-   * Returns true if all reporting nodes find the given node unreachable, and at least one has done
-   * so for {@code stop-after}. The nodes measure this time, because the arbiter's own timer
+   * Returns true if no reporting node can reach the given node, and at least one has been unable to
+   * reach it for {@code stop-after}. The nodes measure this time, because the arbiter's own timer
    * restarts after an election or a pause of the leader.
    */
   private static boolean isLost(
@@ -84,7 +84,7 @@ final class Evidence {
 
   /**
    * Detects that the whole Cluster has restarted at new addresses. This is assumed when, for some
-   * time, reports arrive from a new Cluster but from no admitted node.
+   * time, reports arrive from a new Cluster but from no node that the roster has admitted.
    */
   private boolean allHaveRestarted(
       long reporting, Roster roster, Map<ClusterNode, Report> recent, long nowNanos) {

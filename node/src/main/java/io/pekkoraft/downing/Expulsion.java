@@ -17,7 +17,7 @@ public record Expulsion(ClusterNode node, Cause cause) {
     FOREIGN("it is not a member of the Cluster that the log serves"),
     EPOCH("it belongs to another epoch of the coordination group"),
     UNHEARD("it joined the Cluster but asked for no lease. Check its pekko-raft.node.members"),
-    UNKNOWN("a later version recorded a cause that this one does not know");
+    UNKNOWN("a later version recorded a cause that this version does not know");
 
     private final String text;
 

@@ -28,8 +28,8 @@ public record Majorities(List<Group> groups, Set<String> running) {
   public record Group(Configuration configuration, @Nullable NodeId leader) {
 
     /**
-     * Keeps only the data that affects a majority, so that many groups collapse into a few distinct
-     * values.
+     * Creates a view with only the data that affects a majority. The views of many groups are then
+     * equal, and can be deduplicated.
      */
     public static Group of(Configuration configuration, @Nullable NodeId leader) {
       List<Member> voters =
@@ -69,9 +69,9 @@ public record Majorities(List<Group> groups, Set<String> running) {
 
   /**
    * Merges the views of several processes. A member that is cut off knows no leader, and without a
-   * known leader witnesses do not count towards a majority. A group without a known leader is
-   * therefore dropped if another process has groups with the same configuration and knows the
-   * leaders of all of them.
+   * known leader witnesses do not count towards a majority. So a view that lacks a leader is
+   * dropped if a better one exists. That is the case if another process has groups with the same
+   * configuration, and knows the leader of each of those groups.
    *
    * @param views the groups of each process
    */

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * entities and singletons. It never downs another node by its own decision.
  *
  * <p>The agent sends each {@link Report} to the {@link Arbiter}, which answers with a {@link
- * Verdict}. A node is permanently bound to one epoch of the coordination group. It takes that epoch
- * from the Raft member in its process, or else from the first verdict. It ignores leases and
+ * Verdict}. A node is permanently bound to one epoch of the coordination group. The node takes that
+ * epoch from the Raft member in its process, or else from the first verdict. It ignores leases and
  * expulsions from other epochs, because those epochs may have forgotten that this node was
  * expelled. The node terminates when it gets a verdict from an epoch that has replaced its own, or
  * gets verdicts only from an unrelated epoch. Its process can then restart as a new node. {@link
@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A node also terminates if it could never learn of its expulsion. There are two such cases. In
  * the first, the node has stopped its work, and the Split Brain Resolver's rule puts it on the
  * losing side of a network partition. In the second, most of the nodes that can run the arbiter
- * have quarantined it. A missing lease alone never terminates a node, because a slow election would
- * then terminate all nodes.
+ * have quarantined this node. A missing lease alone never terminates a node, because a slow
+ * election would then terminate all nodes.
  *
  * <p>If the phases of a coordinated shutdown time out, Pekko removes the node even though its work
  * may still be running. So a node reports that it has given up its lease only if its entities and
@@ -61,7 +61,10 @@ public final class NodeAgent {
     ENDED
   }
 
-  /** Each nanosecond with a lease reduces {@link #arrearsNanos} by this many nanoseconds. */
+  /**
+   * Each nanosecond with a lease reduces the accumulated time without a lease ({@link
+   * #arrearsNanos}) by this many nanoseconds.
+   */
   private static final int RECOVERY_RATE = 3;
 
   private final ClusterNode self;
@@ -94,8 +97,9 @@ public final class NodeAgent {
   private long untilNanos;
 
   /**
-   * The end of the latest lease, even if it arrived too late to be used. The arbiter's wait for
-   * this node to stop its work never begins before this time.
+   * The end of the latest lease, even if it arrived too late to be used. The arbiter gives this
+   * node some time to stop its work, and never starts counting that time before this lease has
+   * ended.
    */
   private long grantedNanos;
 
@@ -107,7 +111,7 @@ public final class NodeAgent {
   /** True if a verdict has arrived from an epoch that has replaced the node's own. */
   private boolean isReplaced;
 
-  /** False if the node must use the timeouts of release 0.3.0, according to the latest verdict. */
+  /** False if the latest verdict told the node to use the shorter timeouts of release 0.3.0. */
   private boolean isPatient;
 
   private boolean holdsShards;
@@ -123,7 +127,9 @@ public final class NodeAgent {
    */
   private long arrearsNanos;
 
-  /** How long the node has been on the losing side of a network partition without a lease. */
+  /**
+   * How long the node has both lacked a lease and been on the losing side of a network partition.
+   */
   private long losingNanos;
 
   private long tickedNanos;
@@ -140,8 +146,8 @@ public final class NodeAgent {
   private long answeredNanos;
 
   /**
-   * After a long time without a lease, the node keeps reporting that outage until this time, so
-   * that the next leader learns of it too.
+   * The time until which the node keeps reporting that it had a long outage, although it has a
+   * lease again. This lets the next leader learn of the outage too.
    */
   private long reconnectedByNanos;
 
@@ -188,10 +194,10 @@ public final class NodeAgent {
   }
 
   /**
-   * Returns true if a shard may start. Shards do not wait for a departed node that has only
-   * singletons left. If the entities of a leaving node have not stopped in time, shards wait even
-   * before that node is removed, because the shard coordinator can learn of the removal before this
-   * node does.
+   * Returns true if a shard may start. Shards wait for a downed or removed node as singletons do,
+   * unless that node is known to have stopped all its entities in time. If the entities of a
+   * leaving node have not stopped in time, shards wait even before that node is removed, because
+   * the shard coordinator can learn of the removal before this node does.
    */
   public boolean mayStartShard(long nowNanos) {
     return mayRun(nowNanos) && !holdsShards && handedOff.containsAll(departed);
@@ -210,7 +216,7 @@ public final class NodeAgent {
     return state;
   }
 
-  /** Why the node has ended, or null if it has not. */
+  /** Why the node has given up its lease for good, or null if it has not. */
   public @Nullable Cause resigned() {
     return resigned;
   }
@@ -250,7 +256,7 @@ public final class NodeAgent {
     }
   }
 
-  /** Pekko has removed a member that was leaving, without downing it. */
+  /** Records that Pekko has removed a leaving member without downing it. */
   public void onLeft(ClusterNode member, long nowNanos) {
     onRemoved(member);
     if (departed.contains(member)) {
@@ -369,8 +375,8 @@ public final class NodeAgent {
 
   /**
    * Returns true if the node has been paused for half of {@code heal-within}, continuously or with
-   * short interruptions. The node then reports that it lacks a lease, so that the arbiter prefers
-   * it when choosing nodes to expel for broken links.
+   * short interruptions. The node then reports that it lacks a lease, so that the arbiter picks
+   * this node first if it must expel nodes because of broken links.
    */
   private boolean isInLongPause(long nowNanos) {
     return state == State.PAUSED
@@ -452,10 +458,11 @@ public final class NodeAgent {
   }
 
   /**
-   * Terminates the node if it should restart in the other epoch. An unrelated epoch may be
-   * obsolete, so its verdicts count only if the node's own epoch has been silent for longer than an
-   * ordinary election. The node keeps running if its process has a Raft member in the node's own
-   * epoch. That member's group may need it, and a restart would change nothing.
+   * Handles a verdict from another epoch, and terminates the node if it should restart in that
+   * epoch. An unrelated epoch may be obsolete, so its verdicts count only if the node's own epoch
+   * has been silent for longer than an ordinary election. The node keeps running if its process has
+   * a Raft member in the node's own epoch. The group may need that member, and a restart would not
+   * change the node's epoch.
    */
   private void onOtherEpoch(Relation other, long nowNanos) {
     isReplaced |= other == Relation.SUCCESSOR;
@@ -503,8 +510,8 @@ public final class NodeAgent {
     if (state == State.PAUSED && hasWaitedEnough(nowNanos)) {
       giveUp(nowNanos);
     }
-    // The node must stay on the losing side for some time, because the failure detector briefly
-    // suspects all other nodes after this process was frozen.
+    // The node terminates only after it has been on the losing side for some time, because the
+    // failure detector briefly suspects all other nodes after this process was frozen.
     losingNanos = lackedNanos > 0 && isOnLosingSide() ? losingNanos + ranNanos : 0;
     boolean hasLost =
         lackedNanos >= DowningTimes.RESOLVER_ENDS_NANOS

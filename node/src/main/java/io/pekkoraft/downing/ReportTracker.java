@@ -14,8 +14,9 @@ import java.util.function.Predicate;
  * depend on this decision, which only keeps the {@link Arbiter} from expelling a node needlessly.
  *
  * <p>The timeouts here restart at each election. Frequent elections could thus keep a dead node
- * from being expelled. To prevent that, the reports also list the nodes that have been unreachable
- * for a long time. {@link Strangers} deals with nodes that have never reported.
+ * from being expelled. To prevent that, each node also reports which nodes it has been unable to
+ * reach for a long time. Elections do not reset that time. {@link Strangers} deals with nodes that
+ * have never reported.
  */
 final class ReportTracker {
   private record Heard(Report report, long atNanos) {}
@@ -37,7 +38,7 @@ final class ReportTracker {
   /** The last time at which reports began to arrive again after a period without any. */
   private long isolationEndNanos;
 
-  /** The nodes that were admitted when reports last resumed. */
+  /** The nodes that the {@link Roster} listed as admitted when reports last resumed. */
   private Set<ClusterNode> isolatedFrom = Set.of();
 
   ReportTracker(DowningTimes times) {
@@ -126,8 +127,8 @@ final class ReportTracker {
   }
 
   /**
-   * Returns true if no node reports at all. The leader's own network may have failed, and an
-   * expulsion would not help, because no node could take over the work.
+   * Returns true if no node at all has reported for some time. The leader's own network may have
+   * failed, and an expulsion would not help, because no node could take over the work.
    */
   private boolean isIsolated(long nowNanos) {
     return nowNanos - lastReportNanos >= Math.max(times.shortWaitNanos(), times.gapNanos());
@@ -141,7 +142,10 @@ final class ReportTracker {
     return isIsolated(nowNanos) || followsIsolation || followsOutage;
   }
 
-  /** Whether every node has had the time to report, even after an outage. */
+  /**
+   * Whether enough time has passed since {@link #restart} for every node to report, even after an
+   * outage.
+   */
   boolean isComplete(long nowNanos) {
     return nowNanos - sinceNanos >= times.reconnectNanos();
   }

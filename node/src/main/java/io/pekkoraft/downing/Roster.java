@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * form the Cluster that the coordination group serves.
  *
  * <p>Each node is stored as an ordinary table entry. No process uses the entry's name for a
- * singleton or a lease, so a leader without downing support leaves the entry unchanged. An
- * additional entry records the epoch of the roster.
+ * singleton or a lease, so a leader whose release does not support downing leaves the entry
+ * unchanged. An additional entry records the epoch of the roster.
  *
  * <p>Pekko gives a Cluster no identity, so a new node is admitted when an already admitted node
  * lists it as a Cluster member.
@@ -63,8 +63,8 @@ public final class Roster {
   }
 
   /**
-   * Returns true if the roster is recorded as belonging to this epoch. Until then, it is empty or
-   * inherited from an earlier epoch.
+   * Returns true if the roster is recorded as belonging to this epoch. Otherwise the roster is
+   * empty or inherited from an earlier epoch.
    */
   boolean belongsTo(long epoch) {
     TableEntry entry = table.entry(EPOCH);

@@ -11,15 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which nodes must restart if the {@link Arbiter} gets reports from nodes outside the
- * Cluster that it serves. Such a <em>foreign</em> node is in a second Cluster, or its seed node
- * failed before telling the other nodes that it had joined. A restart is needed, because a node can
- * join a Cluster only once.
+ * Cluster that it serves. Such a <em>foreign</em> node may be in a second Cluster. It may also have
+ * joined through a seed node that failed before telling the other nodes about the join. A restart
+ * is needed, because a node can join a Cluster only once.
  *
  * <p>Normally the foreign nodes restart. That does not help if the served Cluster has no Raft
- * voter. The voters are usually the seed nodes, so a restarted voter would rejoin the other voters
- * and be expelled again. In that case the served nodes restart instead, provided that another
- * Cluster is larger and has a majority of the voters. That Cluster is served next. Because it has
- * voters, it is never displaced in the same way.
+ * voter. The voters are then foreign, and they are usually the seed nodes. So a restarted voter
+ * would rejoin the foreign Cluster of the other voters, and be expelled again. In that case the
+ * served nodes restart instead, provided that another Cluster is larger and has a majority of the
+ * voters. The arbiter then serves that larger Cluster. That Cluster has voters, so this rule never
+ * makes it restart in turn.
  */
 final class SecondClusters {
   private final long patienceNanos;
@@ -38,7 +39,7 @@ final class SecondClusters {
    *
    * @param served the nodes of the served Cluster, including those that no longer report
    * @param holders the recent reports of the nodes that are granted leases
-   * @param foreign the recent reports of the foreign nodes of this epoch
+   * @param foreign the recent reports of the foreign nodes that belong to the arbiter's epoch
    */
   List<ClusterNode> decide(
       List<ClusterNode> served,

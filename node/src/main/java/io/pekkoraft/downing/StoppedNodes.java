@@ -8,8 +8,8 @@ import java.util.Map;
 /**
  * Finds the nodes whose work stays stopped although the {@link Arbiter} grants them leases. This
  * happens when the arbiter's replies are lost or arrive too late. Pekko may consider such a node
- * healthy, and would not move its shards. A node that receives a lease only now and then still
- * counts as stopped.
+ * healthy, and then does not move its shards to other nodes. A node that receives a lease only now
+ * and then still counts as stopped.
  */
 final class StoppedNodes {
   private final long patienceNanos;

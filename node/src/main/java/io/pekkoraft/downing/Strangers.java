@@ -9,12 +9,12 @@ import java.util.function.Predicate;
 /**
  * Finds <em>strangers</em>: nodes that have joined the Cluster but never ask the {@link Arbiter}
  * for a lease, usually because their list of Raft members is wrong. Sharding gives such a node
- * shards, which it cannot run. The node does not terminate by itself, because it cannot tell a
- * wrong list from an outage of the coordination group.
+ * shards, which it cannot run. The node does not terminate by itself, because a wrong list of
+ * members looks the same to it as an outage of the coordination group.
  *
- * <p>A misconfigured node can also form a coordination group of its own, to which all healthy nodes
- * are strangers. So if only one or two nodes hold leases, strangers are expelled only if the lease
- * holders outnumber them.
+ * <p>A misconfigured node can also form a coordination group of its own. That group sees all
+ * healthy nodes as strangers, and must not expel them. So an arbiter with fewer than three lease
+ * holders expels strangers only if the lease holders outnumber the strangers.
  */
 final class Strangers {
   private static final int TRUSTED_HOLDERS = 3;

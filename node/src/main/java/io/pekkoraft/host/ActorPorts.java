@@ -29,7 +29,10 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link NodePorts} with Pekko. Results arrive as messages to the member's actor. */
+/**
+ * Implements {@link NodePorts} with Pekko. The result of an asynchronous operation arrives as a
+ * message to the member's actor.
+ */
 final class ActorPorts implements NodePorts {
   private final MemberTimers timers;
   private final Peers peers;
@@ -95,8 +98,9 @@ final class ActorPorts implements NodePorts {
   }
 
   /**
-   * Omits the sleep feature if this member must not suspend its heartbeats when idle. The whole
-   * group then stays awake.
+   * Returns the features that this member supports. {@code SLEEP}, which lets an idle group suspend
+   * its heartbeats, is omitted if this member is not allowed to sleep. The whole group then stays
+   * awake.
    */
   @Override
   public long features() {

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks in order in a child actor. The child starts with the first task, so a state machine
- * without background tasks has no overhead. The parent stops only after the running task has ended.
+ * without background tasks has no overhead. When the parent actor is stopped, it terminates only
+ * after the running task has ended.
  */
 final class BackgroundWorker {
   private final ActorContext<?> owner;

@@ -71,7 +71,8 @@ final class Backups {
   /**
    * Opens a backup that includes all writes confirmed before this call.
    *
-   * @param barrier a linearizable read that has just begun
+   * @param barrier a linearizable read that has just begun. The backup includes all entries up to
+   *     the index of that read
    */
   CompletionStage<InputStream> open(CompletionStage<ReadOutcome> barrier, Snapshots snapshots) {
     Instant now = now();

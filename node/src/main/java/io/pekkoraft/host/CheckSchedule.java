@@ -6,10 +6,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Schedules the check that a {@link CheckedState} survives being written to a snapshot and read
- * back. The check runs soon after the state has changed. The state may be mutable, so a check
- * blocks commands. To limit that cost, the next check waits for a pause of 1,000 times the duration
- * of a check. The pause is capped at 50 seconds, unless checks would then take more than 1% of the
- * time.
+ * back. The check runs soon after the state has changed. The state may be mutable, so no command
+ * can be applied during a check. To limit that cost, each check is followed by a pause that is
+ * 1,000 times as long as the check. The pause is capped at 50 seconds, but the cap is ignored if a
+ * check takes more than half a second.
  */
 final class CheckSchedule {
   private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -28,8 +28,8 @@ public final class EventStreams {
             (queue, ended) -> {
               Runnable detach =
                   listeners.attach(event -> offer(queue, event), () -> end(queue::complete));
-              // Pass a direct executor, because this stage would otherwise run the callback on the
-              // common pool.
+              // Pass a direct executor, because the stage that Pekko provides would otherwise run
+              // the callback on the common pool.
               var unused = ended.whenCompleteAsync((done, failure) -> detach.run(), Runnable::run);
               return NotUsed.getInstance();
             });
@@ -60,7 +60,7 @@ public final class EventStreams {
     try {
       how.run();
     } catch (IllegalStateException alreadyEnded) {
-      // The consumer has cancelled at the same time.
+      // The consumer has just cancelled the stream, so it has ended already.
     }
   }
 }

@@ -83,8 +83,8 @@ public final class Host implements Extension {
   }
 
   /**
-   * Creates the budget lazily, so that an invalid setting fails the start of a member rather than
-   * the loading of this extension.
+   * Returns the bandwidth budget for snapshots. It is created lazily, so that an invalid setting
+   * fails the start of a member rather than the loading of this extension.
    *
    * @throws com.typesafe.config.ConfigException naming the key that is out of range
    */
@@ -96,7 +96,7 @@ public final class Host implements Extension {
   }
 
   /**
-   * Creates the log memory lazily, like {@link #snapshotBudget()}.
+   * Returns the heap budget for logs. It is created lazily, like {@link #snapshotBudget()}.
    *
    * @throws com.typesafe.config.ConfigException naming the key that is out of range
    */

@@ -24,14 +24,15 @@ public interface HostedMember extends RaftGroup, DirectProposals {
    * that are still running, and fails with a {@link java.util.concurrent.TimeoutException} after
    * {@code timeout}.
    *
-   * @param idleCommand a command that changes nothing, and which may be proposed several times
+   * @param idleCommand a command that changes nothing. The member proposes it, perhaps several
+   *     times, so that it can take a newer snapshot that replaces the old files
    */
   CompletionStage<Done> removeSnapshotFiles(byte[] idleCommand, Duration timeout);
 
   /**
-   * Takes a snapshot that includes {@code laterIndex}, and stops retaining the entries up to {@code
-   * index} for slow followers. The entries are deleted a little later, unless a snapshot transfer
-   * or an absent member needs them.
+   * Takes a snapshot that includes the entry at {@code laterIndex}. The log then no longer retains
+   * the entries up to {@code index}, even if a slow follower lacks them. The entries are deleted a
+   * little later, unless a snapshot transfer or an absent member needs them.
    */
   CompletionStage<Done> dropLogThrough(long index, long laterIndex, Duration timeout);
 

@@ -29,8 +29,8 @@ final class KeptProcesses implements NodeObserver {
   }
 
   /**
-   * Returns the members' addresses, or all known addresses until the configuration is known.
-   * Thread-safe.
+   * Returns the members' addresses. Until the group's configuration is known, returns all addresses
+   * in the address book. Thread-safe.
    */
   Collection<String> addresses() {
     List<NodeId> present = members;

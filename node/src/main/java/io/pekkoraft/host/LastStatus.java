@@ -23,7 +23,7 @@ final class LastStatus {
 
   /**
    * @param clock monotonic, in nanoseconds
-   * @param ended whether the actor is gone
+   * @param ended tells whether the member's actor has stopped
    */
   LastStatus(RaftStatus first, LongSupplier clock, BooleanSupplier ended) {
     this.status = first;

@@ -53,7 +53,7 @@ public final class Listeners implements NodeObserver {
     this.executor = executor;
   }
 
-  /** Creates the listeners of one member. They survive restarts of the member. */
+  /** Creates an empty set of listeners for one member. The set survives restarts of the member. */
   public static Listeners in(ActorSystem<?> system) {
     return new Listeners(system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER)));
   }
@@ -195,9 +195,9 @@ public final class Listeners implements NodeObserver {
   }
 
   /**
-   * Clears the known leader when the role changes, with two exceptions. The leader is kept if this
-   * member has become the leader. It is also kept if the member has become a follower, was not the
-   * leader before, and has seen no newer term.
+   * Forgets who the leader is when this member's role changes. There are two exceptions. The first
+   * is that this member has become the leader. The second is that it has become a follower, was not
+   * the leader before, and has seen no term after that of the known leader.
    */
   @Override
   public synchronized void roleChanged(Role from, Role to, long term, String reason) {

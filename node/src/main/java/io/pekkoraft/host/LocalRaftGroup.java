@@ -65,8 +65,8 @@ final class LocalRaftGroup implements HostedMember {
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   /**
-   * For the first quarter of its timeout, a requested snapshot is throttled so that it does not
-   * slow down client requests.
+   * A requested snapshot is throttled for the first quarter of its timeout, so that it does not
+   * slow down client requests. This constant is the divisor of the timeout.
    */
   private static final int THROTTLED_SHARE = 4;
 

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The heap that the logs of all groups in a process share: {@code
  * pekko-raft.total-retained-log-bytes}. Each log is guaranteed an equal share, so no member waits
- * for another, and may also use memory that the others leave free. When the total is exceeded, the
- * members that use more than their share get a lower limit and trim their logs. Thread-safe.
+ * for another. A log may also use memory that the other logs leave free. When the total is
+ * exceeded, the members that use more than their share get a lower limit and trim their logs.
+ * Thread-safe.
  */
 final class LogMemory {
   private static final String TOTAL = "pekko-raft.total-retained-log-bytes";
@@ -83,7 +84,7 @@ final class LogMemory {
       }
     }
 
-    /** Must be called only once. */
+    /** Releases this share of the memory. Must be called only once. */
     synchronized void close() {
       report(0);
       isClosed = true;

@@ -81,8 +81,8 @@ final class MemberCleanup {
 
   /**
    * Returns a future that completes when the cleanup is done and the name of the member's actor is
-   * free, so that the member can be restarted. The cleanup actor completes it. It also completes
-   * when the actor system terminates.
+   * free, so that the member can be restarted. The future is completed on the cleanup actor's
+   * thread. It also completes when the actor system terminates.
    */
   CompletableFuture<Done> ended() {
     return ended;
@@ -98,7 +98,9 @@ final class MemberCleanup {
     ActorRef<Command> started =
         system.systemActorOf(
             Behaviors.withTimers(this::waiting),
-            nodeName + "+cleanup-" + STARTED.incrementAndGet(), // group names cannot contain '+'
+            nodeName
+                + "+cleanup-"
+                + STARTED.incrementAndGet(), // '+' avoids clashes with group names
             host.deadlineDispatcher());
     actor = started;
     leaveHost = host.addMember(requestQueue, () -> started.tell(new Expire()));
@@ -160,7 +162,7 @@ final class MemberCleanup {
   @SuppressWarnings("deprecation") // Leadership.end is deprecated only for applications
   private void cleanUp() {
     if (!cleanedUp.compareAndSet(false, true)) {
-      return; // the directory may have another owner by now
+      return; // already cleaned up; the snapshot directory may have a new owner by now
     }
     Leadership last = leadership.getAndSet(null);
     if (last != null) {

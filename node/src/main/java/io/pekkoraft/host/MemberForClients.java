@@ -36,8 +36,8 @@ record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, A
   }
 
   /**
-   * Converts the status to a view for clients. A failed or removed member still lists the other
-   * members, because it may be the client's only contact.
+   * Converts the status to a view for clients. Even a failed or removed member lists the other
+   * members in its view, because it may be the only member that the client knows.
    */
   private ClientMessage.View view(RaftStatus status) {
     NodeId leader = status.leader();

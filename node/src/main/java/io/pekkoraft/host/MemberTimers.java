@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timers of one member, which are scheduled messages to its actor.
  *
- * @param alignHeartbeat maps the requested delay of a heartbeat to the actual delay
- * @param election the member's place in the queue in which the groups of this process wait to start
- *     elections, or null if this group never waits
+ * @param alignHeartbeat maps the requested delay of a heartbeat to the actual delay, which may be
+ *     shorter so that the heartbeats of many groups coincide
+ * @param election the member's place in the queue that staggers the elections of this process's
+ *     groups, or null if this group starts elections without waiting
  */
 record MemberTimers(
     TimerScheduler<NodeCommand> timers, LongUnaryOperator alignHeartbeat, @Nullable Turn election) {

@@ -43,8 +43,8 @@ final class OrderedStop {
   }
 
   /**
-   * Allows half of the timeout for the transfer, a quarter for draining, and the rest for stopping
-   * the actors.
+   * Begins the stop. It allows half of the timeout for transferring the leadership, a quarter for
+   * draining the requests, and the rest for stopping the actors.
    */
   synchronized CompletionStage<Done> begin(RaftGroup group, Duration timeout) {
     CompletionStage<Done> present = answer;
@@ -61,7 +61,7 @@ final class OrderedStop {
   }
 
   /**
-   * Runs {@code giveUp} if the member's actor stops before it has answered.
+   * Runs {@code giveUp} if the member's actor stops before it has completed {@code answer}.
    *
    * @param giveUp completes {@code answer}; runs immediately if the actor has already stopped
    */

@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Lets many groups take turns at one kind of work, such as elections. If all groups began at once,
- * each would time out and try again, possibly forever.
+ * Lets many groups take turns at one kind of work, such as elections. If all groups began that work
+ * at once, they would overload the process. Each would then time out and try again, possibly
+ * forever.
  *
  * <p>Groups get their turns in order and in batches. The pause after a batch grows with the
  * queueing delay of the worker threads, because a fixed rate that suits a warm JVM would overload a
@@ -19,13 +20,13 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public final class Pacer {
-  /** Pacing begins once the process has had more members than this. */
+  /** Pacing begins once more than this number of members have been added to the pacer. */
   static final int FEW_MEMBERS = 32;
 
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
-  /** A pause grows by this multiple of the queueing delay. */
+  /** The pause after a batch is the shortest pause plus this multiple of the queueing delay. */
   private static final int PAUSE_PER_WAIT = 4;
 
   private final int batch;
@@ -67,8 +68,9 @@ public final class Pacer {
     }
 
     /**
-     * Returns true if the member may do its work now. Otherwise it is told when to try again. A
-     * member that is already waiting keeps its place in the queue.
+     * Returns true if the member may do its work now. Otherwise the member is queued, and its
+     * {@code tryAgain} callback runs when its turn has come. A member that is already waiting keeps
+     * its place in the queue.
      */
     public boolean take() {
       synchronized (Pacer.this) {
@@ -92,7 +94,9 @@ public final class Pacer {
       }
     }
 
-    /** Leaves the queue. A notification that was already sent still arrives. */
+    /**
+     * Leaves the queue. If the member was already told to try again, that message still arrives.
+     */
     public void cancel() {
       synchronized (Pacer.this) {
         waiting.remove(this);

@@ -13,10 +13,11 @@ import org.apache.pekko.dispatch.ExecutionContexts;
 /**
  * Holds one {@link Pacer} for each kind of work at which the groups of a process take turns.
  *
- * @param starts paces forming a group and reading its log
+ * @param starts paces the starts of members, in which a group is formed or its log is read
  * @param questions paces the retries of the requests with which a node forms or joins a group
- * @param checks paces the polls for the group's members and their addresses. Learners, witnesses
- *     and members without a leader poll continuously, so this queue can stay long
+ * @param checks paces the polls with which a member asks other nodes for its group's current
+ *     members and their addresses. Learners, witnesses and members without a leader poll
+ *     continuously, so this pacer's queue can remain long
  * @param elections paces the requests for votes
  */
 @InternalApi

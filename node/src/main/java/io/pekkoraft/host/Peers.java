@@ -45,7 +45,9 @@ final class Peers {
     return known.references().get(member);
   }
 
-  /** Returns {@link Transport#answers} for the member's process. */
+  /**
+   * Returns whether the member's process is connected and responds; see {@link Transport#answers}.
+   */
   boolean answers(NodeId member) {
     String address = book.address(member);
     return address != null && transport.answers(address);

@@ -81,8 +81,8 @@ public final class RaftNode {
    * @param system the actor system, whose Artery address must be this member's address in {@code
    *     settings.members()}
    * @return the member's handle
-   * @throws IllegalStateException if the system's serialization or remoting would lose messages;
-   *     the exception names the settings to change
+   * @throws IllegalStateException if the system's serialization or remoting is configured in a way
+   *     that would lose Raft messages; the exception names the settings to change
    * @throws UncheckedIOException if the snapshot directory cannot be used
    * @throws org.apache.pekko.actor.InvalidActorNameException if a member of the group already runs
    *     in this actor system

@@ -17,8 +17,8 @@ import java.nio.file.Path;
  * @param incarnation the id of this member's data directory, as recorded in the group's
  *     configuration
  * @param members the group's founding members, at their current addresses
- * @param mayFound true only at this member's first start, when an empty log is initialized. At
- *     later starts, an empty log means that data was lost
+ * @param mayFound true if the member may initialize an empty log, which is only the case at its
+ *     first start. At later starts, an empty log means that data was lost
  * @param stateMachine a new, empty state machine, which the member takes over
  * @param snapshotDirectory the directory for snapshots, which no other member may use
  * @param protocol timeouts and limits, the same on all members

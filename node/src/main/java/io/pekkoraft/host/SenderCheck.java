@@ -28,7 +28,7 @@ final class SenderCheck implements Transport.SenderResolver<Envelope> {
     this.actorName = actorName;
   }
 
-  /** Sets the actor that receives the reports. */
+  /** Sets the member's actor, to which messages from a wrong address are reported. */
   void tell(ActorRef<NodeCommand> started) {
     node = started;
   }

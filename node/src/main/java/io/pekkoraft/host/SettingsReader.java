@@ -76,7 +76,8 @@ public final class SettingsReader {
   }
 
   /**
-   * Returns how long the group must be idle before it sleeps, or 0 if it never sleeps.
+   * Returns how long the group must be idle before it sleeps, or 0 if it never sleeps. A sleeping
+   * group suspends its heartbeats.
    *
    * @throws ConfigException naming the key that is invalid
    */

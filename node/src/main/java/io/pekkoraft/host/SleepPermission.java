@@ -14,8 +14,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * <p>With {@code sleep.after = auto}, sleep is enabled as soon as the process runs many members. A
  * sleeping leader's lease expires, but the application has not asked for sleep and may rely on the
- * lease. So after the application has first checked the lease, the member keeps its group awake.
- * The first check blocks until the group has woken.
+ * lease. So once the application has checked the lease for the first time, the member keeps its
+ * group awake. That first check blocks until the group has woken.
  *
  * <p>Once a member is allowed to sleep, that permission is never revoked, because other members may
  * already have relied on it.
@@ -65,7 +65,7 @@ final class SleepPermission {
       return 0;
     }
     boolean isFirst = !keepsLease;
-    keepsLease = true; // set first, because the permission may be granted concurrently
+    keepsLease = true; // set before the check below, because sleep may be enabled concurrently
     if (!isGiven()) {
       needsNoWait = true;
       return 0;
@@ -83,8 +83,8 @@ final class SleepPermission {
 
   /**
    * Waits until at least half of the lease remains, which is enough to last until the next renewal.
-   * Gives up after one lease duration, because by then even a leader that had stayed awake would
-   * have lost its lease.
+   * Gives up after one lease duration, because a leader that never sleeps would also lose its lease
+   * if no renewal came for that long.
    */
   private long awaitRenewal(Leadership own) {
     long askedNanos = time.monotonicNanos();

@@ -17,7 +17,10 @@ final class SnapshotBudget {
   /** The process counts as under load for this long after a request. */
   private static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The burst allowed under load, so that a single small snapshot is not delayed. */
+  /**
+   * How far writing may run ahead of the under-load limit. This allows a burst, so that a single
+   * small snapshot is not delayed.
+   */
   static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /**
@@ -60,7 +63,8 @@ final class SnapshotBudget {
 
   /**
    * @param bytesPerSecond the limit for sending; 0 for none
-   * @param bytesPerSecondUnderLoad the additional limit under load; 0 for none
+   * @param bytesPerSecondUnderLoad the limit for writing and sending that also applies while the
+   *     process is under load; 0 for none
    */
   SnapshotBudget(long bytesPerSecond, long bytesPerSecondUnderLoad, long nowNanos) {
     this.limit = new Rate(bytesPerSecond, nowNanos);
@@ -107,8 +111,8 @@ final class SnapshotBudget {
   }
 
   /**
-   * Suspends the under-load limit while a member stops. Its snapshot writer needs a thread in order
-   * to stop, and the throttled writers of other members may occupy all threads.
+   * Suspends the under-load limit while a member stops. That member's snapshot writer needs a
+   * thread in order to stop, and the throttled writers of other members may occupy all threads.
    */
   void memberStops() {
     stopping.incrementAndGet();

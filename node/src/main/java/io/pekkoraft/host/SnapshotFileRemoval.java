@@ -17,7 +17,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 /**
  * Runs one call of {@link HostedMember#removeSnapshotFiles}. A member deletes old snapshots only
  * when it has stored a newer one. So each round writes a log entry, has the state machine commit
- * its database as a new snapshot, and checks whether the old files are gone.
+ * its database as a new snapshot, and checks whether the old files are gone. The rounds repeat
+ * until they are.
  */
 final class SnapshotFileRemoval {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);

@@ -71,8 +71,8 @@ final class SnapshotPace {
     private int left = STEP;
 
     /**
-     * The end of the last wait. It is tracked here because a virtual clock does not advance during
-     * the wait.
+     * The time at which the last throttling wait ended. The stream keeps this time, because the
+     * virtual clock of a test does not advance during the wait.
      */
     private long waitedUntilNanos = monotonicNanos.getAsLong();
 

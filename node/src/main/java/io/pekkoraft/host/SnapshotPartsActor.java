@@ -58,7 +58,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   record DeleteBefore(long index, int kept) implements Command {}
 
   /**
-   * @param indexes the snapshots to retain regardless of their age
+   * @param indexes the indexes of the snapshots to retain regardless of their age
    */
   record Keep(Set<Long> indexes) implements Command {}
 
@@ -84,9 +84,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
 
   /**
-   * This actor pauses after a failed write. The list has one element for each part that it must
-   * reject: the snapshot to which the part belongs. The parts are rejected only after the pause,
-   * because the sender retries a rejected part immediately.
+   * The parts that this actor must reject, each represented by the snapshot to which it belongs.
+   * After a failed write, the actor pauses and collects the arriving parts here. It rejects them
+   * only after the pause, because the sender retries a rejected part immediately.
    */
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
@@ -145,8 +145,8 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   }
 
   /**
-   * Reports an unreadable part as empty. The leader then restarts the transfer with its current
-   * snapshot.
+   * Reads a part. An unreadable part is reported as empty, and the leader then restarts the
+   * transfer with its current snapshot.
    */
   private Behavior<Command> onRead(Read read) {
     byte[] bytes;
@@ -245,8 +245,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   }
 
   /**
-   * Compares content and log position, but not the file name. The same state at a later index needs
-   * its own file, which must survive the deletion of earlier snapshots.
+   * Compares content and log position, but not the file name. The position matters because a
+   * snapshot with the same content at a later index needs its own file. Otherwise it would be
+   * deleted with the earlier snapshots.
    */
   private static boolean isSame(SnapshotDescriptor one, SnapshotDescriptor other) {
     return one.contentHash().equals(other.contentHash()) && one.position().equals(other.position());

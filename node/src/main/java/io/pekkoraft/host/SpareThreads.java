@@ -8,11 +8,10 @@ import org.apache.pekko.dispatch.ExecutorServiceDelegate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds threads to the pool that runs the state machines while all of the pool's threads are
- * blocked, so that stuck groups do not stop the others. A pool that still completes tasks does not
- * grow, so groups that are merely busy stay limited to the configured number of threads. A
- * single-threaded pool never grows, because the application may rely on its state machines not
- * running concurrently.
+ * Enlarges the state machines' thread pool while all of its threads are blocked, so that stuck
+ * groups do not stop the other groups. A pool that still completes tasks does not grow, so groups
+ * that are merely busy stay limited to the configured number of threads. A single-threaded pool
+ * never grows, because the application may rely on its state machines not running concurrently.
  */
 final class SpareThreads {
   /**
@@ -30,7 +29,8 @@ final class SpareThreads {
   private int checksWithoutProgress;
 
   /**
-   * Returns the check to run regularly. It does nothing unless the dispatcher has a thread pool.
+   * Returns a task that checks whether the pool is blocked, and which must be run regularly. The
+   * task does nothing unless the dispatcher has a thread pool.
    */
   static Runnable checkOf(ActorSystem<?> system, String dispatcherId) {
     if (!(system.dispatchers().lookup(DispatcherSelector.fromConfig(dispatcherId))
@@ -71,7 +71,9 @@ final class SpareThreads {
     return checksWithoutProgress == PATIENCE && pool.getActiveCount() >= pool.getCorePoolSize();
   }
 
-  /** The core size must at no time exceed the maximum. */
+  /**
+   * Changes the sizes in an order that keeps the core size from ever exceeding the maximum size.
+   */
   private void resize(ThreadPoolExecutor pool, int size) {
     pool.setMaximumPoolSize(Math.max(size, pool.getMaximumPoolSize()));
     try {

@@ -44,7 +44,10 @@ import org.slf4j.LoggerFactory;
  */
 final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command> {
 
-  /** For larger batches, the cost of waking another thread is negligible. */
+  /**
+   * The largest batch that counts as a small task. For larger batches, the cost of waking another
+   * thread is negligible.
+   */
   private static final int SMALL_BATCH = 64;
 
   /** A task for the state machine. */
@@ -56,7 +59,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     @Nullable NodeCommand perform(Applier applier);
 
     /**
-     * Returns whether a fast state machine would finish this task before another thread could wake.
+     * Returns whether a fast state machine would finish this task in less time than it takes to
+     * wake another thread.
      */
     default boolean isSmall() {
       return false;
@@ -127,7 +131,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  /** Takes a snapshot as a single stream, for a member that cannot receive a list of files. */
+  /**
+   * Takes a snapshot as a single stream, for a member that cannot receive a snapshot that consists
+   * of several files.
+   */
   record TakeStream(ActorRef<Supplier<NodeCommand>> writer) implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
@@ -177,8 +184,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   private final LongSupplier monotonicNanos;
 
   /**
-   * Completes the commits of the state machine's own store. The snapshot writer is not used for
-   * that, because it may be busy with a snapshot for minutes.
+   * Completes commits in the background, for a state machine that has its own store. The snapshot
+   * writer is not used for that, because it may be busy with a snapshot for minutes.
    */
   private final BackgroundWorker committer;
 
@@ -310,8 +317,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /**
-   * Answers the pending reads before restoring a snapshot, so that no read sees an older state than
-   * an earlier read did.
+   * Answers the pending reads before restoring a snapshot. Otherwise a pending read could see a
+   * state that is older than the one that an earlier read has seen.
    */
   private Behavior<Command> onRestore(Restore restore) {
     read(Long.MAX_VALUE);
@@ -377,9 +384,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /**
-   * Sends the report to the member. If it reports a fatal error, the error is rethrown for Pekko to
-   * handle. Other errors, such as a failed assertion, must not stop this actor, or the member could
-   * lead without applying entries.
+   * Sends a task's report to the member. If the report describes a fatal error, the error is
+   * rethrown for Pekko to handle. Other errors, such as a failed assertion, must not stop this
+   * actor, or the member could lead without applying entries.
    */
   private void tell(@Nullable NodeCommand report) {
     if (report != null) {

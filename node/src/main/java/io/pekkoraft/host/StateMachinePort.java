@@ -90,7 +90,7 @@ final class StateMachinePort {
   /** Asks the state machine whether it is fast. If it throws, returns the safe default of false. */
   static boolean appliesQuickly(StateMachine stateMachine) {
     if (stateMachine instanceof SlowQueries) {
-      return false; // the actor uses the state machine whenever a background read ends
+      return false; // a direct task could race with the actor's handling of background reads
     }
     return UserCode.call(
         stateMachine::appliesQuickly,
@@ -145,8 +145,8 @@ final class StateMachinePort {
   }
 
   /**
-   * Returns whether the task may run on the member's thread. The first entry always goes to the
-   * actor, because applying it also serializes the initial state.
+   * Returns whether the task may run on the member's thread. The log's first entry always goes to
+   * the actor, because applying it also serializes the initial state, which may be slow.
    */
   private boolean runsDirectly(StateMachineActor.Command command) {
     return quick && command.isSmall() && unfinished.get() == 0 && applier.appliedIndex() > 0;

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies committed entries to the state machine, in order, and answers the requests that wait for
- * them. If the state machine throws, its state may hold half of a command, so nothing more is
- * applied until another state is restored.
+ * them. If the state machine throws, a command may be partly applied, so no further entry is
+ * applied until the state has been restored.
  *
  * <p>Used only by the thread that runs the state machine. Each method returns the message, if any,
  * that the caller has to send to the member.
@@ -54,7 +54,7 @@ public final class Applier {
   private final StateWriting writing;
   private final QueryAnswers answers;
 
-  /** Null if the state is only in memory. */
+  /** The state machine's own store, or null if the state is only in memory. */
   private final @Nullable OwnStore store;
 
   private EffectRunner effectRunner = new EffectRunner();
@@ -98,7 +98,7 @@ public final class Applier {
     return store == null ? NO_STORE : store.usableIndex();
   }
 
-  /** Returns the size of the state machine's store, or 0. Thread-safe. */
+  /** Returns the size of the state machine's store, or 0 if it has no store. Thread-safe. */
   public long storedBytes() {
     return store == null ? 0 : store.sizeBytes();
   }
@@ -137,7 +137,7 @@ public final class Applier {
     }
     Set<Long> skipped = SkippedEntry.indexesIn(entries);
     int[] results = new int[entries.size()];
-    boolean hasResults = skipped.isEmpty(); // results before and after a skip are not comparable
+    boolean hasResults = skipped.isEmpty(); // a skip can make members' results differ
     for (int i = 0; i < entries.size(); i++) {
       LogEntry entry = entries.get(i);
       if (stopped == null && store != null && store.isOpen()) {
@@ -271,8 +271,8 @@ public final class Applier {
         appliedHash = snapshot.chainHash();
         stopped = null;
         // If the store was written before the group was recovered, restored or formed again, commit
-        // it under the group's new identity now. This cannot wait, because compaction may delete
-        // the log entry which proves that the store is valid.
+        // it under the group's new identity now. Until then, only a matching log entry proves that
+        // the store belongs to this group, and compaction may delete that entry.
         NodeCommand marked = from.isOfThisGroup() ? null : commit(from);
         return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
       }
@@ -424,8 +424,8 @@ public final class Applier {
   }
 
   /**
-   * Like {@link #takeSnapshot}, but also exports the state machine's own store to a file for
-   * another member.
+   * Like {@link #takeSnapshot}. If the state machine has its own store, that store is also
+   * exported, so that it can be sent to another member.
    */
   public @Nullable NodeCommand takeSnapshotToSend(
       boolean mayBeList, Consumer<Supplier<NodeCommand>> background) {
@@ -459,7 +459,8 @@ public final class Applier {
       if (TransientIoException.isCauseOf(e)) {
         return failed(snapshot.index(), e);
       }
-      // A file-list snapshot shares files with the store, so treat this as damage to the store.
+      // A snapshot that is a list of files shares those files with the store. So if such a snapshot
+      // is damaged, the store counts as damaged too.
       return (e instanceof SnapshotDamagedException || e instanceof UnreadableBlockException)
               && FileList.isList(snapshot.file())
           ? failed(snapshot.index(), new StateLostException(String.valueOf(e.getMessage())))

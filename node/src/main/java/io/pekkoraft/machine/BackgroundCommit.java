@@ -20,7 +20,10 @@ final class BackgroundCommit {
     this.prepared = prepared;
   }
 
-  /** Returns the message for the member, when the commit is durable or has failed. */
+  /**
+   * Blocks until the commit is durable or has failed, and returns the message that tells the member
+   * the outcome.
+   */
   synchronized NodeCommand finish() {
     if (report == null) {
       report = complete();

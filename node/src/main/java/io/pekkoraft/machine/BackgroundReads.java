@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackgroundReads {
   /**
-   * Limits the open views of the store, because each retains old values. Further reads are queued.
+   * Limits the number of open views, because each view makes the store retain old values. Further
+   * reads are queued.
    */
   private static final int MAX_VIEWS = 32;
 
@@ -81,7 +82,7 @@ public final class BackgroundReads {
     }
   }
 
-  /** Runs once, on the first thread that gets to it. */
+  /** Answers one read from its view. The task runs only once, on the first thread that calls it. */
   private final class Task implements Runnable {
     private final ReadRequest read;
     private final long index;
