@@ -35,7 +35,10 @@ final class RemoteMember {
   /** Whether the member has reported a problem, such as a state machine that hangs. */
   boolean reportsTrouble;
 
-  /** The member's epoch, or 0 if there is no member or its release does not report epochs. */
+  /**
+   * The epoch of the member's group. It is 0 if the process has no member, or runs a release that
+   * does not report epochs.
+   */
   long epoch;
 
   int missedPolls;
@@ -75,7 +78,10 @@ final class RemoteMember {
     endpoint.accept(message);
   }
 
-  /** Returns the ids of the requests sent at least an election timeout before this round. */
+  /**
+   * Returns the ids of the pending requests that were sent at least one election timeout before the
+   * given round.
+   */
   List<Long> overdue(long round) {
     List<Long> ids = new ArrayList<>();
     for (Map.Entry<Long, SentRequest> request : sent.entrySet()) {

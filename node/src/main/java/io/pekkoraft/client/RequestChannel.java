@@ -16,7 +16,7 @@ public interface RequestChannel {
   /**
    * Makes one attempt to send an idempotent request.
    *
-   * @param inEpoch tests whether a given epoch may serve the request; see {@link
+   * @param inEpoch tests whether the request may be served in a given epoch; see {@link
    *     io.pekkoraft.message.ClientRequest#admitsEpoch}
    * @return a stage that completes within the timeout
    */

@@ -75,7 +75,10 @@ public final class RequestCredits implements Extension {
     return new RequestCredits(Long.MAX_VALUE);
   }
 
-  /** Returns a new account. It need not be closed, because an empty account gets no share. */
+  /**
+   * Returns a new account. It need not be closed, because an account that holds no credits is not
+   * counted when the equal shares are computed.
+   */
   Account newAccount() {
     return new Account();
   }

@@ -146,7 +146,7 @@ public final class RequestQueue implements RequestChannel {
     epoch = present;
   }
 
-  /** Makes the leader stamp each later command with the log time. */
+  /** Makes the leader add a timestamp to each command that is submitted from now on. */
   public void enableTimestamps() {
     stampsCommands = true;
   }
@@ -210,7 +210,7 @@ public final class RequestQueue implements RequestChannel {
     return submitCommand(LogEntry.Kind.SESSION, request.toBytes(), 0, timeout, inEpoch);
   }
 
-  /** Asks for a committed command to be skipped. */
+  /** Asks the group to skip a committed command instead of applying it. */
   public CompletionStage<Outcome> submitSkip(SkippedEntry skip, Duration timeout) {
     return submitCommand(LogEntry.Kind.SKIP, skip.toPayload(), 0, timeout, ANY_EPOCH);
   }
@@ -350,7 +350,7 @@ public final class RequestQueue implements RequestChannel {
     return monotonicNanos.getAsLong() - createdNanos;
   }
 
-  /** Whether {@link #nanosUntilExpiry} can reach 0 without a further request. */
+  /** Whether {@link #expire} may get work to do even if no further request is submitted. */
   public boolean hasDeadlines() {
     return slots.earliestDeadline() != Long.MAX_VALUE || draining != null;
   }
@@ -372,15 +372,15 @@ public final class RequestQueue implements RequestChannel {
   }
 
   /**
-   * Answers every request whose deadline has passed. A scheduler calls it regularly, so deadlines
-   * hold even while the actor is blocked.
+   * Answers every request whose deadline has passed. A scheduler calls it regularly, so requests
+   * time out even while the actor is blocked.
    */
   public void expire() {
     if (draining != null && isEmpty()) {
       drained.complete(Done.done());
     }
     if (slots.expire(now())) {
-      waiting.removeIf(ClientRequest::isDone); // they would pile up while the actor is blocked
+      waiting.removeIf(ClientRequest::isDone); // expired requests must not pile up
     }
   }
 

@@ -178,7 +178,7 @@ final class RequestSender {
     }
   }
 
-  /** Handles a member's report that these requests are not pending there. */
+  /** Handles a member's report that it does not know the requests with these ids. */
   void onUnknown(RemoteMember from, List<Long> ids) {
     for (long id : ids) {
       SentRequest sent = from.sent.get(id);

@@ -112,7 +112,8 @@ final class RequestSlots {
     if (now < earliestDeadline.get()) {
       return false;
     }
-    // A request that is added concurrently either records its deadline or is found by the scan.
+    // This reset loses no deadline: a request that is added concurrently either records its
+    // deadline afterwards or is found by the scan.
     earliestDeadline.set(Long.MAX_VALUE);
     List<QueuedRequest<?>> overdue = new ArrayList<>();
     for (QueuedRequest<?> request : slots.values()) {

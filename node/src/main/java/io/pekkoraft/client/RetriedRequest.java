@@ -80,8 +80,9 @@ abstract class RetriedRequest<R> {
       return;
     }
     // Clear the latest failure before reading the clock. A subclass may have a timer that reports
-    // that failure to the caller at the deadline. If it has done so, the clock shows no time left,
-    // so this attempt sends nothing.
+    // the latest failure to the caller at the deadline, and no attempt may take effect after that
+    // report. If the timer has already read the failure, the deadline has passed, so this attempt
+    // finds no time left and sends nothing.
     latest = null;
     long nowNanos = clock.getAsLong();
     long leftNanos = Math.max(0, deadlineNanos - nowNanos);

@@ -48,8 +48,8 @@ public final class Retries {
    * Retries an idempotent change. It is retried even if the member has failed, because a failed
    * member may rejoin the group as a new member.
    *
-   * @param firstAttempt the timeout of the first attempt, if that leaves enough time for a second
-   *     attempt
+   * @param firstAttempt the timeout of the first attempt. If the request's timeout is less than
+   *     twice as long, the first attempt gets all of it
    * @param sleep as for {@link #untilLed}
    */
   public static Retries idempotent(
@@ -73,7 +73,7 @@ public final class Retries {
   /**
    * Retries a request, but starts another attempt only if enough time is left for it.
    *
-   * @param neededAfter the time that must be left for another attempt after this failure
+   * @param neededAfter returns, for a given failure, the time that must be left for another attempt
    */
   public <R> CompletionStage<R> retry(
       ResultType<R> type,

@@ -58,7 +58,8 @@ public final class RetryingClient {
 
   /**
    * Sends and retries a command with an idempotency key. Once an attempt may have taken effect, all
-   * retries are bound to that attempt's epoch, because another epoch may have lost the key.
+   * retries are bound to that attempt's epoch. In another epoch the group may have forgotten the
+   * key, and would apply the command again.
    */
   public CompletionStage<Outcome> submitOnce(
       SessionRequest request, Duration timeout, EpochBinding epoch) {
@@ -87,7 +88,8 @@ public final class RetryingClient {
 
   /**
    * Makes the application's sessions refuse new commands. Pending requests go on. Sessions that are
-   * still open are left to expire, because their owners may rely on the time to live.
+   * still open are left to expire, because their owners may rely on them to last for the whole time
+   * to live.
    */
   void close() {
     closed = true;
@@ -102,8 +104,8 @@ public final class RetryingClient {
   }
 
   /**
-   * Counts one more request as paused until the stage completes. A session calls this for a request
-   * that must wait in its backlog.
+   * Makes {@link #hasPausedRequests} return true until the stage completes. A session calls this
+   * for a request that it cannot send yet.
    */
   void pauseUntil(CompletionStage<?> end) {
     paused.incrementAndGet();

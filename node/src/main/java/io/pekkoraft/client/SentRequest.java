@@ -59,7 +59,9 @@ final class SentRequest {
     return missingBytes <= 0 ? whole : null;
   }
 
-  /** Ends the request without an answer. A command is indeterminate, and a read is refused. */
+  /**
+   * Ends the request without an answer. A command gets an unknown outcome, and a read is refused.
+   */
   void giveUp(String why) {
     request.complete(
         request instanceof ReadRequest

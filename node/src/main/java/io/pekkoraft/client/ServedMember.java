@@ -17,8 +17,9 @@ public interface ServedMember {
   /**
    * Asks the member for its view of the group.
    *
-   * @param replyTo may be called from any thread. The view that it receives lists no unknown
-   *     request ids; the caller of this method adds them
+   * @param replyTo may be called from any thread. The view that it receives has an empty list of
+   *     request ids. The caller of this method fills in the ids of the client's requests that are
+   *     not pending at this member
    */
   void look(Consumer<ClientMessage.View> replyTo);
 }

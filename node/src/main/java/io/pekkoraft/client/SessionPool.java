@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
  * The sessions that the library opens for itself. The pool opens as many as the outstanding
  * commands need, and replaces one that has ended. Thread-safe.
  *
- * <p>It can also close an idle session, since each keep-alive is a write that wakes a sleeping
- * group. This cannot make a command take effect twice, because an idle session has nothing to
- * retry.
+ * <p>The pool can also close an idle session, because each keep-alive is a write that wakes a group
+ * that has gone to sleep for lack of work. Closing it cannot make a command take effect twice,
+ * because an idle session has nothing to retry.
  *
  * @param <S> the type of the sessions
  */
 final class SessionPool<S extends RaftSession> {
   /**
-   * The maximum number of pending commands per session. It is half of the group's limit, so that
-   * one late answer does not hold up later commands.
+   * The maximum number of pending commands per session. It is half the number of answers that the
+   * group stores per session, so that later commands still have room while one answer is late.
    */
   private static final int COMMANDS_PER_SESSION = SessionTable.MAX_ANSWERS / 2;
 
@@ -36,7 +36,7 @@ final class SessionPool<S extends RaftSession> {
     final S session = open.get();
     final AtomicInteger outstanding = new AtomicInteger();
 
-    /** Whether the session has had a pending command since the last check. */
+    /** Whether the session has had a pending command since the last check for idleness. */
     boolean wasUsed;
 
     boolean hasRoom() {

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Numbers the commands of a session, and decides which of them may be sent. The group stores the
- * answers from the lowest unanswered number onwards, and has limited room for them. It would refuse
- * a command that is too far ahead of that number, and each refusal costs a log entry. Such commands
- * therefore wait here. Not thread-safe.
+ * answers to the session's commands from the oldest unanswered command onwards, and has limited
+ * room for them. It would refuse a command whose number is too far ahead of that oldest one, and
+ * each refusal costs a log entry. Such commands therefore wait here. Not thread-safe.
  */
 final class SessionWindow {
 

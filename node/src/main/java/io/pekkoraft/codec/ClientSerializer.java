@@ -12,8 +12,8 @@ import io.pekkoraft.message.ClientMessage;
 
 /**
  * Serializes a {@link ClientEnvelope} as a {@link Frame} with the magic byte {@code 'K'}. The frame
- * version always stays 1. If the envelope names another protocol version, the message inside it is
- * skipped.
+ * version always stays 1. The envelope has a protocol version of its own. If that is not {@link
+ * ClientEnvelope#VERSION}, the message inside the envelope is skipped.
  */
 public final class ClientSerializer extends FrameSerializer {
   private static final int MAX_VERSION = 1 << 20;

@@ -38,8 +38,8 @@ final class DuplicateProcessSerializers {
 
   /**
    * Layout: term, node, flag (1 byte), boot id count, boot ids (8 bytes each). The flag is 0
-   * normally, 1 if a duplicate process is suspected, and 2 if a process must stop. A flag of 2 is
-   * followed by the boot id of that process.
+   * normally, 1 if two processes are proven to run with that node id, and 2 if one of them must
+   * stop. A flag of 2 is followed by the boot id of that process.
    */
   static final class OfLivesHeard extends MessageSerializer<LivesHeard> {
     @Override

@@ -72,8 +72,8 @@ final class ElectionSerializers {
   }
 
   /**
-   * Layout: term, transfer id, last log position, and how much longer the leases that depend on the
-   * old leader may last.
+   * Layout: term, transfer id, last log position, and the longest time for which a lease that was
+   * granted under the current leader or an earlier one may still be valid.
    */
   static final class OfTimeoutNow extends MessageSerializer<TimeoutNow> {
     @Override

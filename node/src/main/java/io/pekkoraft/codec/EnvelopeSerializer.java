@@ -19,7 +19,10 @@ public final class EnvelopeSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, PiecesSerializer {
   private static final int IDENTIFIER = 1_482_650_377;
 
-  /** The manifest is short because every message carries it. The type is in the payload. */
+  /**
+   * The manifest is short because every message carries it. The message's type is encoded in the
+   * payload instead.
+   */
   private static final String MANIFEST = "R";
 
   private static final SlotPool<WireCodec> CODECS =

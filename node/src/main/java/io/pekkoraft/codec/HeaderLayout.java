@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serializes a {@link Header}. The layout starts with the header's length in bytes (varint). Five
- * 8-byte numbers follow: the group's incarnation, the sender's incarnation and boot id, and the
- * receiver's incarnation and boot id. Then come four names (cluster, group, sender, receiver) and
- * the sender's feature bits (varint). Any further bytes within the header's length are fields of a
- * later release, and are skipped.
+ * 8-byte numbers follow: the group's {@linkplain GroupIdentity#incarnation incarnation}, the
+ * sender's incarnation and boot id, and the receiver's incarnation and boot id. Then come four
+ * names (cluster, group, sender, receiver) and the sender's feature bits (varint). Any further
+ * bytes within the header's length are fields of a later release, and are skipped.
  *
  * <p>The header between two members rarely changes, so recent headers are cached with their bytes.
  * Not thread-safe.

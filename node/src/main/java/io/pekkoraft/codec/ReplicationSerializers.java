@@ -132,9 +132,9 @@ final class ReplicationSerializers {
 
   /**
    * Layout: term, commit index, send time, transfer id, election timeout, the previous entry's
-   * position and chain hash (8 bytes), the entries, and the {@link Placed} list. That list starts
-   * with its size. Each element is an index and a request id, both written as deltas from the
-   * previous element.
+   * position and chain hash (8 bytes), the entries, and a {@link Placed} list that gives the log
+   * index of each forwarded request. That list starts with its size. Each element is an index and a
+   * request id, both written as deltas from the previous element.
    */
   static final class OfAppendEntries extends MessageSerializer<AppendEntries> {
     @Override

@@ -35,7 +35,7 @@ public final class SerializationCheck {
         .forEach((type, serializer) -> checkBinding(serialization, type, serializer, problems));
     if (!problems.isEmpty()) {
       throw new IllegalStateException(
-          "pekko-raft cannot run with this serialization: "
+          "pekko-raft cannot run with this serialization configuration: "
               + String.join("; ", problems)
               + ". Remove the bindings of these types from your configuration, and if the jars were"
               + " repackaged, make sure that all reference.conf files were merged");

@@ -19,7 +19,9 @@ import java.nio.ByteBuffer;
 final class WireCodec {
   static final byte MAGIC = 'R';
 
-  /** This version never changes. New fields are appended instead; see docs/format.md. */
+  /**
+   * This version never changes. New fields are appended to a message instead; see docs/format.md.
+   */
   static final int VERSION = 3;
 
   private static final int INITIAL_BUFFER_BYTES = 1 << 10;
@@ -77,7 +79,7 @@ final class WireCodec {
     try {
       input.setBuffer(bytes, from, length);
       Frame.open(input, "message", MAGIC, VERSION, VERSION);
-      return WireTypes.read(kryo, input, Envelope.class); // ignores fields of later releases
+      return WireTypes.read(kryo, input, Envelope.class); // trailing bytes are ignored
     } catch (MalformedBytesException e) {
       throw e;
     } catch (RuntimeException e) {

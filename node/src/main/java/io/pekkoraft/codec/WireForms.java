@@ -6,9 +6,10 @@ import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.Resignation;
 
 /**
- * Translates between the roles' messages and the types that they have on the wire. The two differ
- * only for a {@link Resignation}. It is sent as a {@link ReadIndexReply} with round 0. No read uses
- * that round, so a member that runs release 0.3.0 ignores the message.
+ * Translates between the messages that the Raft roles use and the messages that are sent on the
+ * wire. The two differ only for a {@link Resignation}, which is sent as a {@link ReadIndexReply}
+ * with round 0. No read uses that round, so a member that runs release 0.3.0, which has no
+ * resignations, ignores the message.
  *
  * <p>The flight recorder and the test kit also show the wire form, because programs written for
  * earlier releases expect that form.

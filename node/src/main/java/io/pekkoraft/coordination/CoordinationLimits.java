@@ -3,7 +3,11 @@ package io.pekkoraft.coordination;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Limits and input validation for names, owners and lease durations. */
+/**
+ * Limits and input validation for the names of singletons and leases, for the owners of leases, and
+ * for lease durations. A <em>session</em> is one run of a process that may hold singletons and
+ * leases.
+ */
 @InternalApi
 public final class CoordinationLimits {
   public static final int MAX_NAME_CHARACTERS = 255;
@@ -19,12 +23,15 @@ public final class CoordinationLimits {
 
   public static final int MAX_TABLE_NAMES = 10_000;
 
-  /** The maximum number of names that one session may offer to host, watch or acquire, in total. */
+  /**
+   * The maximum total number of singletons that one session offers to host, singletons that it
+   * watches, and leases that it requests.
+   */
   public static final int MAX_SESSION_NAMES = 1000;
 
   /**
-   * The approximate size limit of a session's {@link Wishes}, so that a ping fits into an Artery
-   * frame.
+   * The approximate size limit of a session's {@link Wishes}, so that the {@link Ping} that carries
+   * them fits into an Artery frame.
    */
   public static final int MAX_WISHES_BYTES = 160 * 1024;
 
@@ -86,7 +93,10 @@ public final class CoordinationLimits {
     int bytes = owner.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_OWNER_BYTES || owner.indexOf(NOT_UTF_8) >= 0) {
       throw new IllegalArgumentException(
-          "an owner has at most " + MAX_OWNER_BYTES + " bytes of UTF-8, not " + bytes);
+          "an owner must be valid UTF-8 of at most "
+              + MAX_OWNER_BYTES
+              + " bytes; its length is "
+              + bytes);
     }
     return owner;
   }

@@ -50,8 +50,9 @@ public final class CoordinationTable implements SystemMachine {
   }
 
   /**
-   * Applies a command. Every member rejects malformed bytes with the same result, so that a client
-   * cannot stop the group. A new command version is written only once all members support it.
+   * Applies a command. Malformed bytes cause no exception, which would stop the group. Instead,
+   * every member rejects them with the same result. A new format version of the commands is used
+   * only once all members support it.
    *
    * @return a {@link TableResult}
    */

@@ -54,7 +54,8 @@ final class Decisions {
   }
 
   /**
-   * @param withheld the session whose grant is revoked, or null if the name is free or was released
+   * @param withheld the session from which the command takes the name away, or null if the name is
+   *     free or its holder has released it
    */
   TableProposal propose(long term, TableCommand command, @Nullable SessionId withheld) {
     Pending decision = new Pending(new TableProposal(++proposed, term, command), withheld);
@@ -76,8 +77,8 @@ final class Decisions {
   }
 
   /**
-   * Records an outcome. Returns false if the proposal is not pending, such as one of an earlier
-   * term.
+   * Records an outcome. Returns false if the proposal is not pending, for example because it
+   * belongs to an earlier term.
    */
   boolean settled(TableProposal proposal, Fate fate) {
     String name = proposal.command().name();
@@ -91,9 +92,9 @@ final class Decisions {
     if (!barrierFailed && (fate == Fate.APPLIED || !decision.unsure)) {
       pending.remove(name);
     }
-    // Otherwise the proposal may be in the log, and is retried. It cannot take effect twice,
-    // because it applies only while the name has the expected token. Once the retry is applied, the
-    // first attempt can no longer be applied.
+    // A proposal that is still pending here may be in the log, and is retried. It cannot take
+    // effect twice, because it applies only while the name has the expected token. Once the retry
+    // is applied, the first attempt can no longer be applied.
     return true;
   }
 

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *       before another leader is elected, except in a leadership transfer.
  *   <li>A lease with a <em>time to live</em> starts when the session sends its ping. The leader
  *       answers only while its own lease is valid, so the ping was sent before any later leader was
- *       elected.
+ *       elected. A later leader can therefore assume that the lease has expired one time to live
+ *       after its own election.
  *   <li>A grant is never revoked while its lease may be valid ({@link #mayTake}). While the
  *       revocation is pending, the session gets no pong that could renew the lease ({@link
  *       Decisions#isWithheld}).
@@ -102,8 +103,8 @@ public final class Grants {
     sessions.clear();
     decisions.clear();
     moves.clear();
-    // After an actor restart, a previous instance may have granted leases in this term. Its
-    // proposals must be applied before any ping is answered.
+    // If the actor that owns this object has restarted, its previous instance may have granted
+    // leases in this term. That instance's proposals must be applied before any ping is answered.
     boolean predecessor = startedNanos - fresh.electedNanos() > 0;
     sinceNanos = predecessor ? startedNanos : fresh.electedNanos();
     othersMayOutlive = predecessor || fresh.byTransfer();
@@ -153,8 +154,8 @@ public final class Grants {
   private Pong pong(
       Leadership present, KnownSession session, Ping ping, long ageNanos, long nowNanos) {
     TableView view = table.get();
-    // The counter is derived from the time, so that it keeps growing if the actor restarts within a
-    // term.
+    // The counter is derived from the time since the election, so that it keeps growing if the
+    // actor restarts within a term.
     counter = Math.max(counter + 1, firstCounter + (nowNanos - present.electedNanos()) / 1000);
     answeredNanos = nowNanos;
     List<Held> held = new ArrayList<>();
@@ -221,7 +222,8 @@ public final class Grants {
 
   /**
    * Returns true if the request must be refused because the name has another holder. If that holder
-   * acquired it under the same owner name and has stopped pinging, the request waits instead.
+   * has stopped pinging and gave the same owner as the request, the request is not refused, but
+   * waits until the name is free.
    */
   private boolean isRefused(
       Acquisition asked, KnownSession session, TableEntry entry, long nowNanos) {
@@ -287,9 +289,9 @@ public final class Grants {
    * Returns true if the holder's lease has expired and the grace period for its running message
    * handlers has passed.
    *
-   * <p>Let T be the election timeout or the time to live, and d the drift bound. The session uses
-   * its lease for at most T(1-d)/(1+d) after it <em>sent</em> a ping. The leader waits for the full
-   * T after it <em>received</em> the last ping.
+   * <p>Let T be the lease's time to live, or the election timeout for a chained lease, and let d be
+   * the drift bound. The session uses its lease for at most T(1-d)/(1+d) after it <em>sent</em> a
+   * ping. The leader waits for the full T after it <em>received</em> the last ping.
    */
   private boolean isOver(TableEntry entry, long nowNanos) {
     KnownSession holder = sessions.get(entry.holder());
@@ -306,7 +308,8 @@ public final class Grants {
 
   /**
    * Returns true if the chained leases that this member granted in earlier terms have expired. They
-   * need a separate check, because voters may re-elect a leader before its old lease has expired.
+   * need a separate check, because voters may re-elect this member before its lease as leader of
+   * the earlier term has expired.
    */
   private boolean isOverFromEarlierTerms(long nowNanos) {
     Long answered = answeredBeforeNanos;

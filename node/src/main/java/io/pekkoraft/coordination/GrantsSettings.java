@@ -4,11 +4,12 @@ import io.pekkoraft.rules.ClockDrift;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The settings of {@link Grants}, the leader's side of the protocol.
+ * The settings of {@link Grants}, with which the leader of the coordination group grants singletons
+ * and leases to sessions. A session is one run of a process, and pings the leader regularly.
  *
  * @param pingIntervalNanos the time between a session's pings
- * @param handlerGraceNanos the real time allowed for a running message handler to finish after its
- *     lease has expired
+ * @param handlerGraceNanos the real time that a singleton's running message handler gets to finish
+ *     after the singleton's lease has expired
  * @param rebalanceAfterNanos how long singletons may be spread unevenly over the sessions before
  *     one is moved
  */

@@ -35,14 +35,15 @@ import org.jspecify.annotations.Nullable;
  * leader may <em>assign</em> it the name with a <em>chained</em> lease, which ends with the
  * leader's own lease. If it <em>acquires</em> a name, it gets a lease with a time to live.
  *
- * <p>Only {@link #holds} is thread-safe. All times use the session's own clock. Events are returned
- * in the order in which they happened.
+ * <p>Only {@link #holds} is thread-safe. All times use the session's own clock. A list of {@link
+ * HoldingEvent}s is in the order in which the events happened.
  */
 @InternalApi
 public final class Holding {
   /**
-   * The group is assumed to have been reset if only stale pongs arrive for this many times the
-   * duration of the leader's lease.
+   * If only stale pongs arrive for a long time, the session assumes that the coordination group was
+   * formed again or rolled back. This is that time, as a multiple of the duration of the leader's
+   * lease.
    */
   private static final int SILENT_LEASES = 20;
 
@@ -52,9 +53,9 @@ public final class Holding {
   private final Map<String, Instance> located = new HashMap<>();
 
   /**
-   * The highest token seen for each watched name. Cleared when the group is recovered or formed
-   * again, because new tokens are based on the time of day, and may be lower if the leader's clock
-   * is behind.
+   * The highest fencing token seen for each singleton whose location this session watches. Cleared
+   * when the group is recovered or formed again, because new tokens are based on the time of day,
+   * and may be lower if the leader's clock is behind.
    */
   private final Map<String, Long> newestLocated = new HashMap<>();
 
@@ -69,8 +70,8 @@ public final class Holding {
   }
 
   /**
-   * @param endedBootIds the boot ids of recent sessions with the same name whose processes are
-   *     known to have ended
+   * @param endedBootIds the boot ids of recent processes at the same address that are known to have
+   *     ended
    */
   public Holding(SessionId id, List<Long> endedBootIds) {
     this.id = id;
@@ -195,7 +196,8 @@ public final class Holding {
 
   /**
    * @param nowNanos the time, read before the ping is sent
-   * @param complete true to include the full state, for a leader that may not know this session
+   * @param complete true to include all of the session's requests even if they are unchanged, for a
+   *     leader that may not know this session
    */
   public Ping ping(long nowNanos, boolean complete) {
     Long last = lastSentNanos;
@@ -266,15 +268,15 @@ public final class Holding {
 
   private boolean isForThis(Pong pong) {
     Long last = lastSentNanos;
-    // A pong echoes the send time of its ping. Reject a time after the last ping, because it could
-    // extend a lease without limit.
+    // A pong echoes the send time of its ping. Reject a pong whose echoed time is later than the
+    // last ping, because it could extend a lease without limit.
     return pong.session().equals(id) && last != null && pong.echoNanos() - last <= 0;
   }
 
   /**
    * Returns false for a pong that arrives out of order. Such a pong may list a grant that this
-   * session has since released, and the leader reassigns a released name without waiting for the
-   * lease to expire.
+   * session has since released. Using that grant would be unsafe, because the leader reassigns a
+   * released name without waiting for the lease to expire.
    */
   private boolean isNewest(Pong pong) {
     Pong before = newest;
@@ -340,7 +342,7 @@ public final class Holding {
             : pong.echoNanos() + one.validNanos();
     Lease before = held.get(one.name());
     if (before != null && before.token() == one.token()) {
-      // Both expiry times were granted, so the later one applies.
+      // A leader has granted both the old and the new expiry time, so the later one applies.
       long end = before.untilNanos() - until > 0 ? before.untilNanos() : until;
       Lease now = new Lease(one.name(), one.token(), one.owner(), chained, end, before.lapsed());
       if (now.lapsed() && now.isValid(nowNanos)) {
@@ -355,7 +357,7 @@ public final class Holding {
 
   private @Nullable Lease assigned(Lease fresh, List<HoldingEvent> events) {
     if (!requests.offers(fresh.name())) {
-      requests.release(fresh.name(), fresh.token()); // it was withdrawn meanwhile
+      requests.release(fresh.name(), fresh.token()); // the offer was withdrawn
       return null;
     }
     events.add(new Assigned(fresh.name(), fresh.token()));
@@ -369,7 +371,7 @@ public final class Holding {
       return null;
     }
     if (!fresh.isValid(nowNanos)) {
-      return null; // Already expired, but the next pong may arrive in time.
+      return null; // The lease has already expired. The request stays, and waits for the next pong.
     }
     requests.forget(fresh.name());
     events.add(new Granted(fresh.name(), fresh.owner(), fresh.token()));

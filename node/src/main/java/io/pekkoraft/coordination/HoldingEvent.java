@@ -11,18 +11,19 @@ import org.apache.pekko.annotation.InternalApi;
 public sealed interface HoldingEvent {
   String name();
 
-  /** This session was assigned a name that it had offered to hold. */
+  /** This session was assigned a singleton that it had offered to host. */
   record Assigned(String name, long token) implements HoldingEvent {}
 
   /**
-   * The name should move to another session. Stop its instance, then call {@link Holding#released}.
+   * The singleton should move to another session. Stop its instance, then call {@link
+   * Holding#released}.
    */
   record HandOver(String name, long token) implements HoldingEvent {}
 
-  /** The name is no longer assigned to this session. */
+  /** The singleton is no longer assigned to this session. */
   record Lost(String name, long token) implements HoldingEvent {}
 
-  /** The lease has expired, but the name may still be assigned to this session. */
+  /** The singleton's lease has expired, but the singleton may still be assigned to this session. */
   record Lapsed(String name, long token) implements HoldingEvent {}
 
   /** A lease that had {@link Lapsed} is valid again. */
@@ -38,8 +39,8 @@ public sealed interface HoldingEvent {
   record LeaseLost(String name, String owner, long token, String reason) implements HoldingEvent {}
 
   /**
-   * The location of a watched name has changed. {@code instance.path()} is empty if no instance is
-   * available.
+   * The location of a singleton that this session watches has changed. {@code instance.path()} is
+   * empty if no instance is available.
    */
   record Located(String name, Instance instance) implements HoldingEvent {}
 }

@@ -98,7 +98,10 @@ final class KnownSession {
         .anyMatch(other -> other.wishes.endedBootIds().contains(session.life()));
   }
 
-  /** Returns the path of the instance that runs under the entry's token, or null. */
+  /**
+   * Returns the actor path of the singleton that this session runs with the entry's fencing token,
+   * or null if there is none.
+   */
   @Nullable String pathOf(TableEntry entry) {
     Instance instance = acting.get(entry.name());
     return instance != null && instance.token() == entry.token() ? instance.path() : null;

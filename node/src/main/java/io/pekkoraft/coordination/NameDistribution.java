@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the singleton names assigned to each {@linkplain SessionId session} that may receive more.
- * The counts decide which session hosts a new singleton, and which singleton is moved to balance
- * the load.
+ * Counts the singletons that are assigned to each {@linkplain SessionId session}. Only sessions
+ * that may receive further singletons are included. The counts decide which session hosts a new
+ * singleton, and which singleton is moved to balance the load.
  */
 final class NameDistribution {
   private final List<KnownSession> receivers = new ArrayList<>();
@@ -19,7 +19,8 @@ final class NameDistribution {
 
   /**
    * @param sessions all sessions, sorted by id
-   * @param mayReceive tests whether a session is live and has no pending revocation
+   * @param mayReceive tests whether a session has pinged the leader recently and is not about to
+   *     have a singleton or lease revoked
    */
   NameDistribution(
       TableView view, Collection<KnownSession> sessions, Predicate<KnownSession> mayReceive) {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param session the sender
  * @param sentNanos the send time on the sender's clock, which grows from one ping to the next
- * @param revision the revision of the session's requests, counted from 1
+ * @param revision the revision of the session's {@link Wishes}. It starts at 1, and grows whenever
+ *     they change
  * @param wishes the session's requests and status, or null if the leader has acknowledged this
  *     revision
  */

@@ -5,7 +5,8 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A leader's answer to a {@link Ping}.
+ * The answer of the coordination group's leader to a {@link Ping}. A <em>name</em> identifies a
+ * singleton or a lease.
  *
  * @param session the recipient; a later process at the same address must ignore the pong
  * @param term the leader's term
@@ -39,8 +40,8 @@ public record Pong(
     implements CoordinationMessage {
 
   /**
-   * The counter's low bits count microseconds. This many bits suffice for a term that lasts eight
-   * years.
+   * The number of low bits of the counter that count the microseconds since the leader's election.
+   * They suffice for a term that lasts eight years.
    */
   private static final int COUNTER_BITS = 48;
 
@@ -71,7 +72,7 @@ public record Pong(
    *
    * @param validNanos the lease duration from the ping's send time, or 0 for a chained lease, which
    *     ends with the leader's lease
-   * @param handOver true if the session should stop the instance and release the name
+   * @param handOver true if the session should stop the singleton and release its name
    */
   public record Held(String name, long token, String owner, long validNanos, boolean handOver) {
     /**

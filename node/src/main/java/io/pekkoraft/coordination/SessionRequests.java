@@ -25,7 +25,8 @@ final class SessionRequests {
 
   /**
    * The estimated number of bytes that a name adds to a ping, not counting its characters. The
-   * estimate includes the name's entries in the lists of instances and releases.
+   * estimate allows for the name to appear also in the ping's lists of running singletons and
+   * released grants.
    */
   private static final int OFFER_OVERHEAD = 48;
 

@@ -4,8 +4,9 @@ import io.pekkoraft.layout.MalformedBytesException;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A command of the {@link CoordinationTable}. Each command is a compare-and-set: it takes effect
- * only if the table's entry for the name currently has the expected fencing token.
+ * A command of the {@link CoordinationTable}. It concerns one name, which identifies a singleton or
+ * a lease. Each command is a compare-and-set: it takes effect only if the table's entry for the
+ * name currently has the expected fencing token.
  */
 @InternalApi
 public sealed interface TableCommand {
@@ -20,8 +21,8 @@ public sealed interface TableCommand {
    * @param owner the owner name that the application gave; may be empty
    * @param timeToLiveNanos how long the session keeps the name without a ping, or 0 for a lease
    *     that ends with the leader's own lease
-   * @param proposedMicros the proposer's time in microseconds since 1970, or 0 if unknown. It is a
-   *     lower bound for the token, so that tokens keep growing after a loss of data
+   * @param proposedMicros the proposer's time in microseconds since 1970, or 0 if unknown. The new
+   *     token is at least this number, so that tokens keep growing even if the group loses its data
    */
   record Assign(
       String name,

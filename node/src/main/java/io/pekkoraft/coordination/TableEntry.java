@@ -6,8 +6,8 @@ import org.apache.pekko.annotation.InternalApi;
  * An entry of the {@link CoordinationTable}. It records which session currently holds the singleton
  * or lease with this name.
  *
- * @param token the fencing token, which is greater than the tokens of all earlier grants, for any
- *     name
+ * @param token the fencing token, which is greater than every token that was issued earlier, for
+ *     this name or any other
  * @param owner the owner name that the application gave; may be empty
  * @param timeToLiveNanos the duration of the lease, or 0 if the lease ends with the leader's own
  *     lease

@@ -23,7 +23,10 @@ final class TableLayout {
   private static final byte SNAPSHOT_MAGIC = 'T';
   private static final int OLDEST = 1;
 
-  /** The version that added the proposal time to commands, and the last token to snapshots. */
+  /**
+   * The format version that added the proposal time to commands, and the last issued fencing token
+   * to snapshots.
+   */
   private static final int WITH_TIME = 2;
 
   private static final byte ASSIGN = 1;

@@ -3,7 +3,8 @@ package io.pekkoraft.coordination;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A command that may be appended to the log only in the given term.
+ * A command for the {@link CoordinationTable} that may be appended to the log only in the given
+ * term.
  *
  * @param id a number that is unique among the proposals of one {@link Grants} instance
  */

@@ -6,7 +6,8 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * The result of a {@link TableCommand}.
  *
- * @param token the name's token after the command, or 0 if the name is free
+ * @param token the fencing token of the command's singleton or lease after the command, or 0 if no
+ *     session holds that singleton or lease
  */
 @InternalApi
 public record TableResult(Status status, long token) {
@@ -14,7 +15,7 @@ public record TableResult(Status status, long token) {
   /** How a command ended. */
   public enum Status {
     DONE(0),
-    /** Nothing was changed: the name's token differs from the expected one. */
+    /** Nothing was changed: the current token differs from the one that the command expects. */
     OTHER_TOKEN(1),
     /**
      * Nothing was changed: the table already has {@link CoordinationLimits#MAX_TABLE_NAMES} names.

@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable copy of the coordination table. */
+/**
+ * An immutable copy of the {@link CoordinationTable}, which has an entry for the name of each
+ * singleton or lease that is held.
+ */
 @InternalApi
 public final class TableView {
   private final NavigableMap<String, TableEntry> entries;
@@ -35,7 +38,7 @@ public final class TableView {
     return appliedIndex;
   }
 
-  /** Returns an upper bound of all tokens issued so far. */
+  /** Returns an upper bound on all fencing tokens issued so far. */
   long lastToken() {
     return lastToken;
   }

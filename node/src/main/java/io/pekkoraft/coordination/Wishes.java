@@ -10,10 +10,10 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param offers the names of the singletons that the session can host
  * @param released released grants that the {@link CoordinationTable} may still list
- * @param acting the session's running instances
+ * @param acting the singletons that are running in the session
  * @param watching the names of the singletons whose location the session watches
  * @param acquiring the pending lease requests
- * @param leaving true if the session accepts no more assignments
+ * @param leaving true if the session accepts no more singletons
  * @param endedBootIds the boot ids of earlier processes at the same address that are known to have
  *     ended. The leader can revoke their grants without waiting for their leases to expire
  * @param appVersion the version of the application, or empty if none is set
@@ -41,7 +41,7 @@ public record Wishes(
     endedBootIds = List.copyOf(endedBootIds);
   }
 
-  /** One assignment of a name, identified by its token. */
+  /** One assignment of a singleton or lease to a session, identified by its fencing token. */
   public record Grant(String name, long token) {}
 
   /**

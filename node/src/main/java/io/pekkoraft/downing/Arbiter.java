@@ -32,10 +32,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node's lease ends no later than the leader's own lease, as in {@link
  *       io.pekkoraft.coordination.Grants}. On a slow network, a lease may have ended before it
  *       arrives. Such a lease is still useful, because the gate stays open for a while after a
- *       lease expires. The arbiter measures all its waits from the lease's expiry.
+ *       lease expires. The arbiter allows for this: it counts every waiting period from the lease's
+ *       expiry.
  *   <li>Before a node is expelled, it is <em>barred</em>: it gets no more leases in this term.
  *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
- *       BarredNodes}). Until then the bar may be lifted.
+ *       BarredNodes}). Until then the arbiter may lift the bar, and grant leases to the node again.
  *   <li>A proposal is appended to the log in this term or not at all. So if it is committed, a
  *       later leader applies it before granting any lease.
  * </ul>
@@ -48,10 +49,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>The arbiter answers each {@link Report} of a node with a {@link Verdict}, and a node acts
  *       on the verdicts of one epoch only ({@link NodeAgent}). The new epoch can therefore treat
  *       all nodes of the old epoch as crashed.
- *   <li>The new epoch may not know those nodes. So it makes no decisions until the last lease of
- *       the old group has ended and its holder's gate has closed.
- *   <li>The new epoch then expels all nodes of the {@link Roster} that it inherited, and afterwards
- *       records its epoch number in the roster. From then on, the rules above apply.
+ *   <li>The new epoch may not know those nodes. So it makes no decisions until every lease of the
+ *       old epoch must have ended and its holder's gate must have closed.
+ *   <li>The new epoch then expels all nodes in the inherited {@link Roster} (the list of admitted
+ *       nodes), and afterwards records its epoch number in the roster. From then on, the rules
+ *       above apply.
  * </ul>
  *
  * <p>The very first epoch waits in the same way, because it cannot know whether it has a
@@ -156,10 +158,10 @@ public final class Arbiter {
   }
 
   /**
-   * Bars a node of another epoch, so that it is expelled and any new nodes in its Cluster can down
-   * it. A node that this group never admitted is barred only after {@code heal-within}, because
-   * this group may be the obsolete one. Healthy nodes may report to an obsolete group for a short
-   * time, while their own group elects a leader.
+   * Bars a node of another epoch, so that it is expelled and the nodes of this epoch that share its
+   * Cluster can down it. A node that this group never admitted is barred only after {@code
+   * heal-within}, because this group may be the obsolete one. Healthy nodes may report to an
+   * obsolete group for a short time, while their own group elects a leader.
    */
   private void onOtherEpoch(ClusterNode node, long nowNanos) {
     long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
@@ -238,8 +240,8 @@ public final class Arbiter {
   }
 
   /**
-   * Returns the expulsions committed under this leader since the last call. They include nodes of
-   * other Clusters, whose expulsion no admitted node would announce.
+   * Returns the expulsions committed under this leader since the last call. They include the
+   * expulsions of nodes in other Clusters, which no admitted node would announce.
    */
   public List<Expulsion> takeExpulsions() {
     List<Expulsion> taken = List.copyOf(unannounced);
@@ -334,7 +336,7 @@ public final class Arbiter {
       return;
     }
     // A new node does not know the nodes that were removed before it joined, so it would not wait
-    // for them to stop. It is therefore admitted only after they have been expelled.
+    // for them to stop. It is therefore admitted only after those nodes have been expelled.
     List<Report> sponsors =
         ofHolders(recent).stream().filter(one -> one.departed().isEmpty()).toList();
     List<ClusterNode> nodes = candidates.stream().map(Report::node).toList();
