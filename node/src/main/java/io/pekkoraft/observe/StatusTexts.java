@@ -54,7 +54,10 @@ public final class StatusTexts {
         : Stream.empty();
   }
 
-  /** Returns a note if this member blocks the next state machine version, or an empty string. */
+  /**
+   * Returns a note if the given member keeps the next version of the state machine from taking
+   * effect. Otherwise returns an empty string.
+   */
   private static String heldBackVersion(RaftStatus status, MemberProgress member) {
     int next = Math.max(1, status.version()) + 1;
     boolean leaderKnowsIt =

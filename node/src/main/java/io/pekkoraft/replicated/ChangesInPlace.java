@@ -25,9 +25,9 @@ final class ChangesInPlace {
   }
 
   /**
-   * Returns whether this object's content has changed since an earlier check.
+   * Returns whether the content of {@code part} has changed since an earlier check.
    *
-   * @param content a hash of the relevant content
+   * @param content a hash of the current content of {@code part}
    */
   boolean hasChanged(Object part, int content) {
     Seen last = before.get(part);

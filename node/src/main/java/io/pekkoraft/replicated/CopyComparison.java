@@ -38,7 +38,10 @@ final class CopyComparison {
   private static final int MAX_DIFFERENCES = 20;
   private static final int MAX_PATH_CHARS = 200;
 
-  /** An immutable value with fewer parts is cheaper to compare again than to remember. */
+  /**
+   * An immutable value is remembered as visited only if it has more parts than this. For a smaller
+   * value, it is cheaper to repeat the comparison.
+   */
   private static final int MANY_PARTS = 64;
 
   private static final String DECLARE =
@@ -50,9 +53,10 @@ final class CopyComparison {
   /**
    * A place in the state.
    *
-   * @param isEqual whether an enclosing object has a custom {@code equals} and equals its copy.
-   *     Values that differ are then assumed to be caches
-   * @param isInRecord whether this is a field of an immutable object other than the state itself
+   * @param isEqual whether an enclosing object has a custom {@code equals} and equals its copy. Any
+   *     fields that differ inside that object are then assumed to be caches
+   * @param isInRecord whether this place is a field of an immutable object that is nested in the
+   *     state
    */
   private record Place(@Nullable Place parent, String step, boolean isEqual, boolean isInRecord) {
     Place at(String next) {
@@ -156,8 +160,8 @@ final class CopyComparison {
       compareParts(value, copy, place);
     } else if ((changes.areAllInPlace() && !place.isInRecord())
         || changes.hasChanged(value, ValueClass.shallowHash(value))) {
-      // Records and copy-on-write states often share objects that are never modified. In such
-      // records and states, a shared object is therefore reported only after it has changed.
+      // Records and copy-on-write states often refer twice to a mutable object that is never
+      // modified. There, a shared object is therefore reported only after it has changed.
       differs(
           place,
           "is the same mutable object as %s, and comes back as two".formatted(first.place().path()),
@@ -262,8 +266,8 @@ final class CopyComparison {
   }
 
   /**
-   * Matches each key with its copy, and passes the original value and the copied value to the
-   * consumer. If exactly one key on each side has no match, those two are compared, to find the
+   * Matches each key of the map with the equal key in the copy, and passes their two values to the
+   * consumer. If exactly one key in each map has no match, those two keys are compared, to find the
    * field in which they differ.
    */
   private void pair(
@@ -310,7 +314,7 @@ final class CopyComparison {
         && !isSorted(copy)
         && ValueClass.of(value).isMutable()
         && (changes.areAllInPlace() || changes.hasChanged(value, ValueClass.shallowHash(keys)))) {
-      differs(place, otherClass(value, copy) + ", which does not sort what is added", DECLARE);
+      differs(place, otherClass(value, copy) + ", which does not sort new elements", DECLARE);
     }
   }
 

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handlers of a {@link Replicated} state, by the class of the command or query. Begin with
- * {@link Replicated#newHandlers}. Each method returns a new instance.
+ * The handlers of a {@link Replicated} state. Each handler is registered for one class of commands
+ * or queries. Begin with {@link Replicated#newHandlers}. Each method returns a new instance.
  *
  * <p>A handler also serves the subclasses of its class. If several handlers of one version match,
  * the one that was added first is used.
@@ -48,9 +48,9 @@ public final class Handlers<S> {
    * logged, any changes that the handler has made in place remain, and the caller is told that the
    * command may have taken effect.
    *
-   * <p>Some failures might occur on only one member. They stop that member instead, so that its
-   * state does not diverge. These failures are an {@link Error}, a missing class, an interrupt, and
-   * a {@link ClassCastException} after the state was read from a snapshot.
+   * <p>Some failures might occur on only one member. Such a failure stops that member, so that its
+   * state does not diverge from that of the others. These failures are an {@link Error}, a missing
+   * class, an interrupt, and a {@link ClassCastException} after the state was read from a snapshot.
    *
    * @throws IllegalArgumentException if the class has a handler in this version already
    */
@@ -85,8 +85,9 @@ public final class Handlers<S> {
    *
    * <p>The group switches to a version when all members support it, and all members switch at the
    * same log entry. Until then, existing commands use their earlier handlers. A new command waits
-   * for the switch, and fails if it times out first. A command counts as new if its class gets its
-   * first handler in this version, even if an earlier handler matches one of its interfaces.
+   * for the switch, and fails if it times out first. A command counts as new if the first handler
+   * for its class is added in this version, even if an earlier version has a handler for an
+   * interface that the class implements.
    *
    * <p>Keep the earlier handlers, because a member applies old commands again when it restarts. A
    * new group starts with the newest version that all its members support.
@@ -133,8 +134,8 @@ public final class Handlers<S> {
 
   /**
    * Returns the first version with a handler for the command's most specific type, or 0 if it has
-   * no handler. An earlier handler for one of its interfaces does not count, because members of
-   * that version may lack the command's class.
+   * no handler. If an earlier version has a handler for an interface of the command, that version
+   * does not count, because its members may lack the command's class.
    */
   int versionNeededBy(Object command) {
     Entry<S, ?> found = null;

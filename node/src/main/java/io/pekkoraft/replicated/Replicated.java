@@ -76,8 +76,8 @@ public abstract class Replicated<S> {
 
   /**
    * Returns the state before the first command. It must be the same on all members and in all
-   * versions of the application, because a member without a snapshot rebuilds its state by applying
-   * the whole log to this one.
+   * versions of the application, because a member without a snapshot starts from this empty state
+   * and applies the whole log.
    */
   protected abstract S emptyState();
 
@@ -90,8 +90,9 @@ public abstract class Replicated<S> {
   }
 
   /**
-   * Override this to return true if every handler takes only microseconds. Single commands are then
-   * answered sooner; see {@link StateMachine#appliesQuickly}.
+   * Override this to return true if every handler takes only microseconds. The handlers then
+   * usually run without a thread switch, which lowers the latency of a command; see {@link
+   * StateMachine#appliesQuickly}.
    */
   protected boolean appliesQuickly() {
     return false;
@@ -113,8 +114,8 @@ public abstract class Replicated<S> {
    * PekkoRaft.start} and {@code PekkoRaft.connect} call this. Call it yourself for a group that you
    * have started with a {@code RaftGroupSetup}, or found with {@code DistantGroup.at}.
    *
-   * @param client a member or a remote client of a group that runs this definition. If it is {@link
-   *     AutoCloseable}, closing the handle closes it
+   * @param client a member or a remote client of a group that runs this definition. If the client
+   *     is {@link AutoCloseable}, closing the handle also closes the client
    */
   public ReplicatedRef<S> ref(ActorSystem<?> system, RaftClient client) {
     return ReplicatedInternals.ref(this, system, client);

@@ -51,8 +51,8 @@ public final class ReplicatedActor {
 
   /**
    * Handles one request at a time, in the order of arrival, as an {@code EventSourcedBehavior}
-   * does. The exception is a command whose error says that it {@linkplain
-   * RaftRequestException#mayBeDone may be done}: it can take effect after later requests.
+   * does. However, if a command fails with an {@linkplain RaftRequestException#mayBeDone unknown
+   * outcome}, it can still take effect after later requests.
    *
    * <p>Up to {@code pekko-raft.max-requests} requests wait for their turn, and further ones are
    * {@code Overloaded}. A request that has waited for more than half of its timeout is {@code

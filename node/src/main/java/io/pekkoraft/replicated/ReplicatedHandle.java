@@ -116,7 +116,10 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   }
 
   /**
-   * @param withoutReply the outcome if the handler has run, but its reply is lost
+   * Returns the deserialized reply, or throws if the bytes hold no usable reply.
+   *
+   * @param withoutReply creates the outcome for a request whose handler has run but whose reply is
+   *     not available
    */
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the request names the type
   private <R> R reply(Class<?> type, byte[] reply, Function<String, Outcome> withoutReply) {
@@ -148,8 +151,8 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   }
 
   /**
-   * Creates the exception for a failed request. It uses the full name of an anonymous class, such
-   * as that of a Scala enum case, because such a class has no simple name.
+   * Creates the exception for a failed request, whose message names the request's class. An
+   * anonymous class, such as a Scala enum case, has no simple name, so its full name is used.
    */
   static RaftRequestException failure(Class<?> type, String name, Outcome why) {
     String request = type.isAnonymousClass() ? type.getName() : type.getSimpleName();

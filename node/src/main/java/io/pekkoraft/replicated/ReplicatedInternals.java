@@ -22,7 +22,10 @@ public final class ReplicatedInternals {
     return ref(definition, system, client, ClientScheduler.of(system));
   }
 
-  /** Creates a handle that takes only its serializers and settings from the actor system. */
+  /**
+   * Creates a handle that uses the given scheduler. The actor system provides only the serializers
+   * and the settings.
+   */
   public static <S> ReplicatedRef<S> ref(
       Replicated<S> definition,
       ActorSystem<?> system,

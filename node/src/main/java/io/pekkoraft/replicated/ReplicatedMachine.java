@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A deterministic failure ends only that command. A failure that may be specific to this process
  * is rethrown, so that this member stops applying instead of diverging. An unreadable command also
- * stops the member, unlike in {@link io.pekkoraft.api.TypedStateMachine}. The sender was able to
- * deserialize that command, so this member must have different code.
+ * stops the member, unlike in {@link io.pekkoraft.api.TypedStateMachine}. The sender has checked
+ * that it can deserialize the command, so the failure means that this member runs different code.
  */
 final class ReplicatedMachine<S>
     implements StateMachine, VaryingResults, SessionUsage, CheckedState {
@@ -41,16 +41,17 @@ final class ReplicatedMachine<S>
   private static final String STATE = "the state";
 
   /**
-   * Above this size, the table of idempotency keys is written in the background, so that a snapshot
-   * does not delay commands.
+   * If the table of idempotency keys is larger than this, snapshots are written in the background,
+   * so that writing the table does not delay commands.
    */
   private static final long MANY_KEYS_BYTES = 4L << 20;
 
   private static final int SNAPSHOT_FORMAT = 0xE1;
 
   /**
-   * In a test, a large state is checked less often. If its serialized size is n times this value,
-   * about every n-th command is checked.
+   * In a test, the state is checked after commands, to see that it survives a serialization round
+   * trip. If its serialized size is n times this value, it is checked only after about every n-th
+   * command.
    */
   private static final int STRICT_BYTES = 16 * 1024;
 
@@ -247,7 +248,8 @@ final class ReplicatedMachine<S>
   private static RuntimeException differsFromSender(String what, @Nullable Throwable cause) {
     return new IllegalStateException(
         "This member lacks code or configuration that the sender of a command had. Restart it with"
-            + " them, and add new commands after Handlers.fromVersion. On this member, "
+            + " the sender's code and configuration. Register the handlers of new commands after"
+            + " calling Handlers.fromVersion. On this member, "
             + what,
         cause);
   }
@@ -339,7 +341,10 @@ final class ReplicatedMachine<S>
     hasManyKeys = bytes > MANY_KEYS_BYTES;
   }
 
-  /** Serializes the state at once, but lets a large key table be written in the background. */
+  /**
+   * If the table of idempotency keys is large, serializes the state now and returns it, so that the
+   * snapshot with that table can be written in the background. Otherwise returns null.
+   */
   @Override
   public @Nullable CapturedState capture() {
     try {

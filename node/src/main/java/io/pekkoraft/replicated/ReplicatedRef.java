@@ -44,14 +44,14 @@ public interface ReplicatedRef<S> extends AutoCloseable {
   /**
    * Like {@link #ask}, but the command takes effect once for each key, even if another process asks
    * again. Every call with that key gets the reply to the first call, even if that reply was a
-   * refusal by the handler. If a call fails, an earlier call may still have taken effect, so repeat
-   * the call with the same key.
+   * refusal by the handler. If a call fails, the command may still have taken effect, for example
+   * through an earlier call. So retry with the same key.
    *
-   * <p>A call with a known key but different serialized bytes is not applied, and fails with an
-   * unknown outcome. So keep the sets and maps of the command sorted: {@code Set.of} and {@code
-   * Map.of} have a different order in each JVM. A repeated call also fails with an unknown outcome
-   * if the member had no room to store the first reply. A member keeps up to {@code
-   * pekko-raft.idempotency-table-bytes} of replies.
+   * <p>If the key is known but the command serializes to different bytes than in the first call,
+   * the command is not applied, and the call fails with an unknown outcome. So keep the sets and
+   * maps of the command sorted: {@code Set.of} and {@code Map.of} have a different order in each
+   * JVM. A repeated call also fails with an unknown outcome if the member had no room to store the
+   * first reply. A member keeps up to {@code pekko-raft.idempotency-table-bytes} of replies.
    *
    * @param key 1 to 255 bytes of UTF-8, such as an order number
    * @param remembered how long the group remembers the key
@@ -76,7 +76,10 @@ public interface ReplicatedRef<S> extends AutoCloseable {
   /** Returns a copy of the whole state, as recent as the given consistency demands. */
   CompletionStage<S> state(ReadConsistency consistency);
 
-  /** Waits without a limit until the group can serve requests; see {@link RaftClient#whenReady}. */
+  /**
+   * Waits without a time limit until the group can serve requests; see {@link
+   * RaftClient#whenReady}.
+   */
   default CompletionStage<Done> whenReady() {
     return client().whenReady();
   }

@@ -57,8 +57,8 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
   }
 
   /**
-   * Sends a command that takes effect once per key, as {@link ReplicatedRef#askOnce} does. If the
-   * key or the duration is invalid, the reply is an error.
+   * Sends a command that takes effect once per key, as {@link ReplicatedRef#askOnce} does. If
+   * {@code key} or {@code remembered} is invalid, the reply is an error.
    */
   public static <S, R> ReplicatedRequest<S> commandOnce(
       String key, Duration remembered, Command<R> command, ActorRef<StatusReply<R>> replyTo) {

@@ -33,7 +33,8 @@ public final class ReplicatedValue<C, S> extends Replicated<S> {
    * Returns a copy of this definition that uses a new handler from the given version on. This is
    * meant for a rolling upgrade; see {@link Handlers#fromVersion}.
    *
-   * @param version 2 in the first call. In each further call, the same number or the next one
+   * @param version 2 in the first call. In each further call, the version of the previous call, or
+   *     that version plus one
    * @param commandType the type of all commands, or the class of a new or changed command
    * @throws IllegalArgumentException if the version is any other number
    */
@@ -55,7 +56,10 @@ public final class ReplicatedValue<C, S> extends Replicated<S> {
         });
   }
 
-  /** Boxes a primitive class, such as Scala's {@code classOf[Long]}, which has no instances. */
+  /**
+   * Replaces a primitive class, such as Scala's {@code classOf[Long]}, with its wrapper class. No
+   * command is an instance of a primitive class, so the handler would never match.
+   */
   @SuppressWarnings("unchecked") // long.class is a Class<Long>
   private static <C> Class<C> boxed(Class<C> type) {
     return (Class<C>) MethodType.methodType(type).wrap().returnType();

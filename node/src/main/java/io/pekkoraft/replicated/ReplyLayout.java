@@ -68,10 +68,11 @@ final class ReplyLayout {
   }
 
   /**
-   * Returns the hash by which members compare replies. It ignores the order of the bytes, because
-   * serializers write equal sets and maps in different orders. For a failure, only the kind of
-   * reply is hashed, because the text comes from an exception and may differ between members. A
-   * value that some member may have compressed is also left out of the hash.
+   * Returns the hash by which members compare replies. The hash ignores the order of the bytes,
+   * because serializers may write the elements of equal sets and maps in different orders. For a
+   * failure, only the kind of reply is hashed, because the text comes from an exception and may
+   * differ between members. The same holds for a reply that some member may have compressed,
+   * because its bytes may also differ between members.
    */
   static long digest(byte[] reply) {
     if (is(NOT_KEPT, reply)) {

@@ -55,12 +55,15 @@ final class RequestLayout {
     return Arrays.copyOfRange(query, 1, query.length);
   }
 
-  /** Returns a query that is refused until the group uses this version. */
+  /** Returns a query that is refused until the group uses the given state machine version. */
   static byte[] versionCheck(int version) {
     return ByteBuffer.allocate(1 + Integer.BYTES).put(VERSION_CHECK).putInt(version).array();
   }
 
-  /** Returns the version of a {@link #versionCheck} query, or less than 1 for any other query. */
+  /**
+   * Returns the version that a {@link #versionCheck} query asks about, or less than 1 for any other
+   * query.
+   */
   static int checkedVersion(byte[] query) {
     return query.length == 1 + Integer.BYTES && query[0] == VERSION_CHECK
         ? ByteBuffer.wrap(query).getInt(1)

@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
  * through this check, so a difference is reported before any member can restore that snapshot. The
  * empty state needs no check, because every member begins with a deserialized copy of it.
  *
- * <p>A difference is only reported, because it might not affect the handlers. If it stopped the
- * member, all members would stop at once, and refusing the snapshot would let their logs fill up.
+ * <p>A difference is reported but is not treated as an error, because it might not affect the
+ * handlers. All members find the same difference. If they stopped because of it, the whole group
+ * would stop at once. If they refused to take the snapshot, their logs would fill up.
  */
 final class RoundTripCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
@@ -65,7 +66,7 @@ final class RoundTripCheck {
     return finding;
   }
 
-  /** The size of the state when it was last written. */
+  /** The size of the state in bytes when it was last serialized. */
   int lastBytes() {
     return lastBytes;
   }
@@ -121,7 +122,7 @@ final class RoundTripCheck {
         differences.isEmpty()
             ? ""
             : "the state is not equal to the copy that its serializer reads back, so a member that"
-                + " restores a snapshot may give other replies than the others. "
+                + " restores a snapshot may reply differently from the others. "
                 + String.join(". ", differences);
     if (!now.isEmpty() && !now.equals(finding)) {
       LOG.warn("'{}': {}", name, now);

@@ -14,10 +14,16 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import scala.Product;
 
-/** Writes and reads values with Pekko Serialization, and says what to do if that fails. */
+/**
+ * Writes and reads values with Pekko Serialization, and throws exceptions that say what to do if
+ * that fails.
+ */
 final class SerializedValues {
 
-  /** A value cannot be written or read. The message is complete, and meant for the programmer. */
+  /**
+   * A value cannot be written or read. The message is meant for the programmer, and can be shown
+   * without further context.
+   */
   static final class UnserializableException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -88,7 +94,7 @@ final class SerializedValues {
       UserCode.rethrowIfFatal(e);
       String remedy =
           value instanceof Product
-              ? "use a top-level case class or case object, avoid Scala's enums"
+              ? "use a top-level case class or case object instead of a Scala enum"
               : "make it a record or give it a @JsonCreator";
       throw new UnserializableException(
           ("%s %s can be serialized, but not read back. With Jackson, %s, and use strings as the"
@@ -103,7 +109,7 @@ final class SerializedValues {
    * Returns whether a value is compressed, or so large that Pekko's Jackson serializers would
    * compress it by default. Equal values may then have quite different bytes on different members.
    *
-   * @param offset the start of the bytes that {@link #write} returned
+   * @param offset the position in {@code bytes} at which the output of {@link #write} begins
    */
   static boolean mayBeCompressed(byte[] bytes, int offset) {
     Input input = new Input(bytes);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The properties of a class that {@link CopyComparison} needs.
  *
- * @param isOpaque whether the fields are library internals or inaccessible
+ * @param isOpaque whether the fields cannot be compared, because they belong to a library class or
+ *     are inaccessible
  * @param isMutable whether an instance is known to allow changes in place
  * @param fields the instance fields, or an empty list if the class is opaque
  */

@@ -111,8 +111,8 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
   }
 
   /**
-   * Fails the member only if the error is fatal, because a member can still vote and replicate
-   * without its state machine.
+   * Handles a failure of the state machine. The whole member fails only if the error is fatal,
+   * because a member can still vote and replicate without its state machine.
    */
   @Override
   public Role onStateMachineFailed(NodeCommand.StateMachineFailed failed) {
@@ -183,9 +183,9 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
   // --- clients and operators
 
   /**
-   * Passes the requests to the role. If this member's state machine has stopped, a request to skip
-   * the failed command is checked here first, because the leader cannot know whether that command
-   * was at fault.
+   * Passes the requests to the role. If this member's state machine has stopped at a command, an
+   * operator may ask to skip that command. Such a request is rejected here if the cause was a
+   * transient error of this member, because the leader would not know that.
    */
   @Override
   public Role onProposals(NodeCommand.Proposals proposals) {

@@ -12,8 +12,9 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A member that must stop taking part, because it has lost data that it had acknowledged, or
- * because two processes use its node id and the other one was chosen to stay. It ignores its peers,
- * and waits until the dismissal is on disk, so that a restart cannot undo it.
+ * because two processes use its node id and the other one was chosen to stay. The member ignores
+ * its peers. Before it fails, it waits until its dismissal is recorded on disk, so that a restart
+ * cannot undo the dismissal.
  *
  * <p>Entered from {@link Follower} after a data loss, or from any role if the process is a
  * duplicate. Becomes {@link Failed}.

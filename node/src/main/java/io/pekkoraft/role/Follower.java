@@ -61,8 +61,8 @@ public final class Follower extends Role {
   }
 
   /**
-   * Creates the first follower after a start. The time spent reading the stored log counts towards
-   * its first election timeout.
+   * Creates the role in which a member begins after it has started. The time spent reading the
+   * stored log counts towards its first election timeout.
    */
   static Follower afterRecovery(Subsystems subsystems) {
     Follower follower = new Follower(subsystems);
@@ -89,7 +89,8 @@ public final class Follower extends Role {
   }
 
   /**
-   * Returns the leader of this term, or null if none is known or it has been silent for too long.
+   * Returns the leader of this term, or null if no leader is known or the leader has been silent
+   * for too long.
    */
   @Override
   public @Nullable NodeId leader() {
@@ -165,9 +166,10 @@ public final class Follower extends Role {
   }
 
   /**
-   * Raises the commit index. In a group whose readers use the followers, the leader sends a
-   * heartbeat within one scheduler tick of each commit. There, entries that no local request waits
-   * for are left until that heartbeat arrives, and are then applied together.
+   * Raises the commit index. In groups that serve readers from their followers, the leader sends a
+   * heartbeat within one scheduler tick of each commit. In such a group, this follower may delay
+   * applying entries that no local request waits for. It applies them together when that heartbeat
+   * arrives.
    */
   private void commitAfterAppend(long index) {
     if (node.settings().policy().isReadAtFollowers()
@@ -181,8 +183,9 @@ public final class Follower extends Role {
 
   /**
    * Returns true if this member's state machine has produced different results from the leader's.
-   * Such a follower neither commits ahead of the leader nor defers applying. The followers can show
-   * that the leader's result is the wrong one only if they report the same applied index.
+   * Such a follower neither commits ahead of the leader nor defers applying, so that it reports the
+   * same applied index as the other followers. Only then can their results be compared, which may
+   * show that a majority disagrees with the leader.
    */
   private boolean mustApplyInStep() {
     return subsystems.results.hashes().differs();
@@ -239,9 +242,9 @@ public final class Follower extends Role {
     if (heartbeat.commitIndex() > 0) {
       state().heardCommitted(new LogPosition(state().term(), heartbeat.commitIndex()));
     }
-    // Commit only if this log reaches the leader's commit index. Otherwise one of the missing
-    // entries could be an order to skip an earlier command, and this member would apply that
-    // command by mistake.
+    // Commit nothing unless this log matches the leader's up to the leader's commit index. A
+    // missing entry could be an order to skip an earlier command. If this member committed only the
+    // entries that it has, it would apply that command by mistake.
     if (heartbeat.commitIndex() <= matched) {
       applying.commitTo(heartbeat.commitIndex());
     }
@@ -333,7 +336,7 @@ public final class Follower extends Role {
   }
 
   private void doPeriodicWork() {
-    applying.handDeferred(); // The leader may have failed before its next heartbeat.
+    applying.handDeferred(); // No heartbeat triggers this if the leader has failed.
     subsystems.requests.forwards().forgetDone();
     subsystems.reads.forgetDone();
     subsystems.held.forgetDone();
@@ -355,9 +358,9 @@ public final class Follower extends Role {
   }
 
   /**
-   * Wakes the leader, in case it has stopped the heartbeats of an idle group and its {@code Sleep}
-   * message was lost. This is needed only while this member sends no pre-vote request, which would
-   * also wake the leader.
+   * Wakes a leader that may be asleep. The leader of an idle group stops its heartbeats, and the
+   * {@code Sleep} message that announces this may have been lost. A pre-vote request also wakes the
+   * leader, so this method is needed only while this member sends no such request.
    */
   private void wakeSilentLeader() {
     NodeId last = node.contact().leaderOf(state().term());
@@ -393,8 +396,9 @@ public final class Follower extends Role {
   }
 
   /**
-   * Starts an election for a leadership transfer (thesis 3.10). The leader's latest message must
-   * name the same transfer, so a request that arrives after the transfer was aborted is ignored.
+   * Starts an election for a leadership transfer (thesis 3.10). The request is accepted only if the
+   * leader's latest message names the same transfer. A request that arrives after the transfer was
+   * aborted is therefore ignored.
    */
   Role onTimeoutNow(NodeId from, TimeoutNow now) {
     boolean live =
@@ -412,9 +416,10 @@ public final class Follower extends Role {
   // --- sleep
 
   /**
-   * Stops expecting heartbeats, unless a later message from the leader has overtaken the {@code
-   * Sleep} message. A follower that still needs heartbeats, or would not notice a crash of the
-   * leader, wakes the group instead.
+   * Handles the {@code Sleep} message, with which the leader of an idle group announces that its
+   * heartbeats stop. The follower stops expecting heartbeats, unless a later message from the
+   * leader has overtaken this one. A follower that still needs heartbeats, or would not notice a
+   * crash of the leader, wakes the group instead.
    */
   void onSleep(NodeId from, Sleep order) {
     if (!from.equals(leader()) || order.sentNanos() - node.contact().sentNanos() < 0) {
@@ -429,7 +434,10 @@ public final class Follower extends Role {
     node.arm(Timeout.ELECTION, Sleeping.FOLLOWER_TIMEOUTS * stickiness.nanos());
   }
 
-  /** Lost requests are retried when a heartbeat arrives, so pending work needs heartbeats. */
+  /**
+   * Returns whether this member has pending work. Such work needs heartbeats, because a lost
+   * request is retried only when a heartbeat arrives.
+   */
   private boolean needsHeartbeats() {
     return !subsystems.requests.forwards().isEmpty()
         || !reads.isEmpty()
@@ -438,7 +446,7 @@ public final class Follower extends Role {
         || subsystems.awaitsStateCheck();
   }
 
-  /** After a sleep, the leader gets a whole election timeout to show that it is alive. */
+  /** When the group wakes up, the leader gets a whole election timeout to show that it is alive. */
   @Override
   void onWoken() {
     node.contact().resume(node.monotonicNanos(), stickiness.nanos());

@@ -12,8 +12,9 @@ import io.pekkoraft.role.leadership.LeaderStickiness;
 import io.pekkoraft.role.snapshot.LogCompaction;
 
 /**
- * Sends the replies of a {@link Follower} to its leader. They report how much of the log matches,
- * how long the follower will refuse to vote for others, and how much it has applied.
+ * Sends the replies of a {@link Follower} to its leader. The replies report how far the follower's
+ * log matches the leader's, how long the follower will refuse to vote for others, and how many
+ * entries it has applied.
  */
 final class FollowerReplies {
   private final NodeContext node;
@@ -33,7 +34,8 @@ final class FollowerReplies {
   /**
    * Replies to an append. A successful reply is sent only once the entries are durable.
    *
-   * @param index the last entry that matches; for a refusal, where the leader should try next
+   * @param index the index of the last entry that matches the leader's log; for a refusal, the
+   *     index at which the leader should look for a match next
    * @param conflictTerm for a refusal, the term of this follower's entry at that index
    */
   void answer(NodeId leader, AppendEntries append, boolean success, long index, long conflictTerm) {

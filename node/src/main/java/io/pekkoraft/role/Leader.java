@@ -268,8 +268,9 @@ public final class Leader extends Role {
   }
 
   /**
-   * If the state machine's own store is ahead of the applied log, the leader commits the entries
-   * that the store contains. That is safe because a store contains only committed entries.
+   * A state machine with its own database (its store) may report that the store already contains
+   * entries beyond the applied index. The leader then commits those entries. That is safe because a
+   * store contains only committed entries.
    */
   void onApplied(NodeCommand.Applied applied) {
     if (applied.heldIndex() > 0) {
@@ -371,8 +372,9 @@ public final class Leader extends Role {
     parts.membership.leave();
     subsystems.autopilot.leave();
     subsystems.compaction.followerCatchesUp(false);
-    // The followers may still refuse other candidates, because they heard this leader recently
-    // (leader stickiness). This member must refuse those candidates too.
+    // The followers heard this leader recently, so they may refuse other candidates for some time
+    // yet (leader stickiness). Record when they heard it, so that this member refuses those
+    // candidates too.
     node.contact()
         .led(
             node.self(),
@@ -389,8 +391,8 @@ public final class Leader extends Role {
   }
 
   /**
-   * Returns the send time of the latest message that a majority acknowledged, or the election time
-   * if that is later.
+   * Returns the send time of the latest message that a majority acknowledged, or the time at which
+   * this leader was elected if that is later.
    */
   private long quorumSentNanos() {
     long acknowledged = replication.quorumSentNanos(node.monotonicNanos());

@@ -104,8 +104,8 @@ final class LeaderDuties {
   }
 
   /**
-   * Chooses which of two processes with the same id must stop. A new leader first waits long enough
-   * to learn whether an earlier leader has already made that choice.
+   * Chooses which of two processes with the same node id must stop. A new leader first waits long
+   * enough to learn whether an earlier leader has already made that choice.
    */
   private void stopDuplicateProcesses() {
     long timeoutNanos = node.settings().electionTimeoutNanos();

@@ -24,7 +24,10 @@ final class LeaderSleep {
 
   private long idleSinceNanos;
 
-  /** Replies count only if they acknowledge a heartbeat that was sent at or after this time. */
+  /**
+   * A reply shows that a follower is ready to sleep only if it acknowledges a heartbeat that was
+   * sent at or after this time.
+   */
   private long askedSinceNanos;
 
   private boolean hasSentLastHeartbeat;
@@ -79,7 +82,10 @@ final class LeaderSleep {
     return Math.min(randomSleepNanos(), parts.logTime.nanosUntilDue());
   }
 
-  /** The length is random, so that groups which fell asleep together do not wake together. */
+  /**
+   * Returns how long to sleep. The time is random, so that groups which fell asleep together do not
+   * wake together.
+   */
   private long randomSleepNanos() {
     long longest = Sleeping.LEADER_TIMEOUTS * node.settings().electionTimeoutNanos();
     return longest - node.random().nextLong(longest / 6);
@@ -109,8 +115,8 @@ final class LeaderSleep {
 
   /**
    * Returns whether every reachable follower is ready to sleep. A majority must also have
-   * acknowledged a message that this leader sent after it last woke and after it last had work to
-   * do.
+   * acknowledged a recent message. A message is recent if this leader has neither woken nor had
+   * work to do since sending it.
    */
   private boolean areFollowersReady() {
     return isRecent(parts.replication.ledUntilNanos())

@@ -45,7 +45,10 @@ public interface NodeObserver {
    */
   default void membersCommitted(Configuration members) {}
 
-  /** Called when this member has been removed from the group, at most once per run. */
+  /**
+   * Called when this member has been removed from the group, at most once between two restarts of
+   * the member.
+   */
   default void removed() {}
 
   /** Called when this member has granted or refused a vote or pre-vote. */
@@ -58,7 +61,8 @@ public interface NodeObserver {
   default void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {}
 
   /**
-   * Called when a snapshot was written, sent or received, with its size and the time that it took.
+   * Called when a snapshot was written, sent or received. It reports the size of the snapshot and
+   * the duration of that operation.
    */
   default void snapshotMoved(SnapshotWay way, long bytes, long nanos) {}
 
@@ -81,15 +85,15 @@ public interface NodeObserver {
   default void commandTimed(CommandTimes times) {}
 
   /**
-   * Reports how long a client in this process waited for a committed command, whichever member is
-   * the leader. Only a sample of the commands is timed, one command at a time. Any thread may call
-   * this method.
+   * Reports how long a client in this process waited for the reply to a command that was committed.
+   * It is called whether or not this member is the leader. Only a sample of the commands is timed,
+   * one command at a time. Any thread may call this method.
    */
   default void commandAnswered(long nanos) {}
 
   /**
-   * Called whenever an attempt by a client in this process fails or ends with an unknown outcome.
-   * Any thread may call this method.
+   * Called whenever a client in this process sends a request, and that attempt fails or ends with
+   * an unknown outcome. Any thread may call this method.
    */
   default void requestFailed(Outcome outcome) {}
 
@@ -131,7 +135,7 @@ public interface NodeObserver {
    */
   default void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {}
 
-  /** Called when this version of the state machine becomes active. */
+  /** Called when the given version of the state machine becomes active. */
   default void versionInForce(int version) {}
 
   /**
@@ -143,7 +147,10 @@ public interface NodeObserver {
    */
   default void resultsDiffer(long index, NodeId other) {}
 
-  /** Called when the member resumes applying commands, from the state at this index. */
+  /**
+   * Called when the member resumes applying commands. It continues from the state at the given log
+   * index.
+   */
   default void appliesAgain(long index) {}
 
   /** Called when the member has failed and no longer takes part. */

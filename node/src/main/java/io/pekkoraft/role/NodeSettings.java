@@ -60,8 +60,8 @@ public record NodeSettings(
 
   /**
    * The autopilot, which changes the membership automatically, must wait at least this many
-   * election timeouts before it treats a member as gone. That is longer than a restart or a short
-   * network partition.
+   * election timeouts before it treats a silent member as permanently lost. That wait outlasts a
+   * restart or a short network partition.
    */
   private static final int GONE_ELECTION_TIMEOUTS = 10;
 

@@ -142,7 +142,10 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return role instanceof Leader leader ? leader.onInstallSnapshotReply(from(), reply) : role;
   }
 
-  /** Members exchange snapshots in any role, but only a follower accepts an order to fetch one. */
+  /**
+   * Members exchange snapshots in any role, but only a follower accepts the leader's order to fetch
+   * a snapshot from another member.
+   */
   @Override
   public Role onSnapshots(AboutSnapshots message) {
     if (message instanceof SnapshotWanted wanted) {
@@ -212,8 +215,8 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   }
 
   /**
-   * Handles a peer's notice that this member was removed. The notice may be stale, because this
-   * member's own log may show that it was admitted again.
+   * Handles a peer's notice that this member was removed from the group. The notice has no effect
+   * if this member's own log shows that the member has been admitted again since.
    */
   @Override
   public Role onRemoved(Removed notice) {
@@ -228,7 +231,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   public Role onOtherLife(OtherLife notice) {
     StaleDiskCheck staleDisk = role.subsystems.staleDisk;
     staleDisk.remind(from());
-    staleDisk.greetUnanswered(from()); // the peer may have been down when this member started
+    staleDisk.greetUnanswered(from()); // the peer may have missed this member's greeting at startup
     if (from().equals(role.leader())) {
       staleDisk.askedByLeader(from());
     }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * ignored, so a stale grant cannot start an election against a live leader.
  *
  * <p>When processes run the elections of many groups at once, two members of a group often start a
- * pre-vote at the same time. The member with the greater id then abandons its round, but only once.
+ * pre-vote at the same time. To avoid a split vote, the member with the greater id then abandons
+ * its round. It does not give way again in later rounds.
  *
  * <p>Entered from {@link Follower} or {@link Candidate} after an election timeout. Becomes {@link
  * Candidate} when a majority grants the pre-vote, and {@link Follower} when it learns of a leader
@@ -130,9 +131,10 @@ public final class PreCandidate extends Role {
 
   /**
    * Avoids a split vote in a process that is busy with many elections, where random timeouts often
-   * fail to keep two members apart. The member with the greater id abandons its round. It does so
-   * only once. Otherwise it would give way for ever to a rival that receives no replies, and so
-   * keeps asking without winning.
+   * fail to stagger the elections of two members. If two members run a pre-vote at the same time,
+   * the one with the greater id abandons its round. It does so only once, because a rival that
+   * cannot receive replies would keep asking without ever winning, and this member would give way
+   * for ever.
    */
   @Override
   void onPreVoteGranted(NodeId asker) {

@@ -99,8 +99,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /**
-   * Never returns {@code unhandled}, because the termination of a watched helper actor would then
-   * stop this actor too.
+   * Never returns {@code unhandled}, because Pekko stops an actor that leaves the {@code
+   * Terminated} signal of a watched actor unhandled.
    */
   @Override
   public final Behavior<NodeCommand> receiveSignal(
@@ -116,7 +116,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   // --- changing the role
 
   /**
-   * Called once, when this role begins. Returns this role, or the next one if it changes at once.
+   * Called once, when this role begins. Returns this role, or the next one if the member changes
+   * its role again at once.
    */
   abstract Role enter();
 
@@ -180,9 +181,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   void onPeerRestarted(NodeId peer) {}
 
   /**
-   * Ends the current role, and then records the newer term. A follower keeps its election timer
-   * (Raft 5.2). Otherwise a candidate that keeps retrying but cannot win would prevent all other
-   * elections.
+   * Records the newer term and continues as a follower. Any other role is ended first. A member
+   * that is already a follower does not reset its election timer (Raft 5.2). If it did, a candidate
+   * that keeps retrying but cannot win would prevent all other elections.
    */
   private Role adoptTerm(NodeId from, long term) {
     boolean follows = this instanceof Follower;
@@ -211,9 +212,10 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   // --- leader stickiness (thesis 4.2.3)
 
   private boolean mustRefuseVote(NodeId from, VoteRequest request) {
-    // Before it casts a new vote, a restarted member asks the candidate whether the member's disk
-    // is an old copy (StaleDiskCheck). A vote that is already recorded can be repeated without that
-    // check.
+    // A restarted member might be running on an old copy of its disk. To find out, it asks the
+    // candidate what it remembers of the member's earlier runs (StaleDiskCheck), and casts no new
+    // vote until the candidate has answered. A vote that is already recorded can be repeated
+    // without that check.
     boolean decided = request.term() == state().term() && state().votedFor() != null;
     if (!decided && subsystems.staleDisk.greetUnanswered(from)) {
       return true;
@@ -327,8 +329,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   /**
    * Handles a timeout within an election round, which can last several timeouts (see {@code
-   * ElectionRounds}). Returns false if the round is over. Otherwise resends the request to peers
-   * that have not replied, because it may have been lost or they may have restarted.
+   * ElectionRounds}). Returns false if the round is over. Otherwise resends the request to the
+   * peers that have not replied, because the request may have been lost or those peers may have
+   * restarted.
    *
    * @param request null if this round sends no requests
    */
@@ -386,8 +389,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /**
-   * Updates the latest time at which the local state is known to have been current, for reads that
-   * accept stale data up to a maximum age.
+   * Updates the latest time at which the local state is known to have been current. Reads that
+   * accept stale data up to a maximum age use this time to compute the age of the state.
    */
   void proveFreshness() {}
 

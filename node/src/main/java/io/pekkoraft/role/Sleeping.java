@@ -28,7 +28,10 @@ final class Sleeping {
   /** A leader sleeps for at most this many election timeouts, in case a wake-up message is lost. */
   static final int LEADER_TIMEOUTS = 60;
 
-  /** A follower sleeps longer than its leader, which normally wakes it. */
+  /**
+   * A follower sleeps for at most this many election timeouts. The limit is higher than the
+   * leader's, so normally the leader wakes first and then wakes the follower.
+   */
   static final int FOLLOWER_TIMEOUTS = 70;
 
   private final NodeContext node;
@@ -60,7 +63,10 @@ final class Sleeping {
     node.observer().sleeps(now);
   }
 
-  /** Called before each command is handled. Returns true if the command wakes this member. */
+  /**
+   * Called before each message of the member's actor is handled. Returns true if the message wakes
+   * this member.
+   */
   boolean isWokenBy(NodeCommand command) {
     if (isStatusQuery(command)) {
       return false;
@@ -76,7 +82,7 @@ final class Sleeping {
   }
 
   /**
-   * Returns whether the command is a heartbeat reply that was in flight when the leader fell
+   * Returns whether the message is a heartbeat reply that was in flight when the leader fell
    * asleep. Such replies are normal on slow links. They need not wake the leader, because their
    * senders will still receive the request to sleep.
    */
@@ -117,7 +123,8 @@ final class Sleeping {
    * Wakes this member, and also its peers unless the cause is a message from the leader. The
    * wake-up messages are sent at once, because this member may be about to fail or stop.
    *
-   * @param cause null if the member stops
+   * @param cause the message that wakes this member, or null if the member is stopping or has
+   *     failed
    */
   void wake(@Nullable NodeCommand cause) {
     setAsleep(false);

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param everyEntries the number of entries after which a snapshot is taken, or null for never
  * @param every the time after which a snapshot is taken if anything was applied, or null for never
  * @param kept the number of snapshot files to keep, including the newest
- * @param keptLogBytes the maximum size of the log that is kept on disk for members that are absent
- *     or receiving a snapshot
+ * @param keptLogBytes how many bytes of log may be kept on disk, so that members which are absent
+ *     or are receiving a snapshot can catch up
  */
 @StableApi
 public record SnapshotSettings(
     @Nullable Long everyEntries, @Nullable Duration every, int kept, long keptLogBytes) {
 
-  /** Takes a snapshot only when the log reaches its size limit, and keeps one file. */
+  /** Takes a snapshot only when the log reaches its size limit, and keeps one snapshot file. */
   public static final SnapshotSettings DEFAULTS = new SnapshotSettings(null, null, 1);
 
   /** Creates settings with the default {@code keptLogBytes} of 1 GiB. */

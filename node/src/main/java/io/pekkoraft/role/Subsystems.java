@@ -132,8 +132,9 @@ public final class Subsystems {
   }
 
   /**
-   * Explains why no correct snapshot of the state can be written, or returns an empty string. Only
-   * voters report this, because any reported problem would mark a non-voter as not ready.
+   * Explains why no correct snapshot of the state can be written, or returns an empty string. A
+   * non-voter always returns an empty string, because the health check treats a non-voter with any
+   * reported problem as not ready.
    */
   String stateTrouble() {
     if (!node.state().configuration().isVoter(node.self())) {

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records why a member has stopped applying entries, and what an operator can do about it. This
- * class also decides when to request a snapshot from a peer. After a transient I/O error on this
- * host, such as a full disk, the member retries locally instead, because installing a snapshot
- * would fail with the same error.
+ * class also decides when to request a snapshot from a peer, so that the member can continue from
+ * the peer's state. After a transient I/O error on this host, such as a full disk, the member
+ * retries locally instead, because installing a snapshot would fail with the same error.
  */
 final class ApplyFailure {
   /**
-   * The base of the exponential backoff between snapshot requests when the state machine keeps
-   * throwing, in election timeouts. The backoff is reset if the state machine runs without an
-   * exception for longer than the next backoff would last.
+   * If the state machine keeps throwing, the member backs off exponentially between snapshot
+   * requests. This is the length of the first backoff, in election timeouts. The backoff is reset
+   * if the state machine runs without an exception for longer than the next backoff would last.
    */
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
@@ -51,7 +51,8 @@ final class ApplyFailure {
   private @Nullable StoppedApplying stopped;
 
   /**
-   * The lowest index that a snapshot must have to end the failure, or 0 if that index is not known.
+   * A snapshot can end the failure only if its index is at least this value. The value is 0 if the
+   * required index is not known.
    */
   private long awaitsStateAt;
 
@@ -222,8 +223,9 @@ final class ApplyFailure {
   }
 
   /**
-   * Stops applying because the state machine's store comes from an earlier epoch of the group, and
-   * this log can never be shown to contain the store's last entry.
+   * Stops applying because the state machine's store comes from an earlier epoch of the group. Such
+   * a store may be used only if this log contains the store's last entry, and that cannot be
+   * verified, now or later.
    */
   void storeNotProven(long index, UnprovenStoreException store) {
     NodeState state = node.state();
@@ -234,7 +236,10 @@ final class ApplyFailure {
         store);
   }
 
-  /** Stops because a command must be skipped, but this member's snapshot already includes it. */
+  /**
+   * Stops applying until a peer sends a snapshot. This is needed when a command must be skipped,
+   * but this member's own snapshot already includes the effect of that command.
+   */
   void awaitState(ApplyRule.Verdict verdict) {
     NodeState state = node.state();
     LogEntry first = state.log().entry(verdict.through() + 1);

@@ -16,7 +16,7 @@ public final class ApplyStall {
 
   /**
    * Returns whether the member is stalled. Call this periodically: the timeout starts at the first
-   * call with this applied index.
+   * call that passes the current value of {@code applied}.
    */
   public boolean isStalled(long applied) {
     if (applied >= node.state().log().lastIndex()) {

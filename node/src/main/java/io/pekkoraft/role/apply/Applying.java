@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes committed entries to the state machine, as {@link ApplyRule} decides. A state machine that
  * throws may have applied part of a command, so it resumes only after its state has been restored.
- * Until then {@link ApplyFailure} records why it has stopped. Confined to the member's actor.
+ * Until then {@link ApplyFailure} records why it has stopped. This class is used only in the
+ * member's actor.
+ *
+ * <p>A <em>store</em> is a database in which a state machine keeps its state on disk. The store
+ * <em>commits</em> when it makes that state durable.
  */
 public final class Applying {
 
@@ -65,13 +69,19 @@ public final class Applying {
   private final ApplyFailure failure;
   private final LogBeforeStore logBeforeStore;
 
-  /** Whether {@link LogBeforeStore} has held back committed entries. */
+  /**
+   * Whether {@link LogBeforeStore} has held back committed entries, because they are not on this
+   * member's disk yet.
+   */
   private boolean heldBack;
 
   /** Whether {@link #commitLazilyTo} has left committed entries waiting. */
   private boolean isDeferred;
 
-  /** The last index in the state machine's own store. A new leader's commit index may be lower. */
+  /**
+   * The index of the last entry that the state machine's store contains. A new leader's commit
+   * index may be lower.
+   */
   private long heldIndex;
 
   private long heldHash;
@@ -184,9 +194,9 @@ public final class Applying {
 
   /**
    * Called when a peer offers a verified snapshot that can replace a damaged store. The member
-   * stops applying now, because further commits of the store would cause the log to drop entries
-   * that must be replayed on top of that snapshot. It does not stop before such an offer, because
-   * the stores of all members may be damaged, and the whole group would then stop.
+   * stops applying now. Otherwise the store would commit again, and the log would then drop entries
+   * that must be replayed on top of that snapshot. The member does not stop before such an offer,
+   * because the stores of all members may be damaged, and the whole group would then stop.
    */
   public void stateIsOffered() {
     if (isDamaged()) {
@@ -215,7 +225,10 @@ public final class Applying {
     return index < indexBeforeRollback;
   }
 
-  /** Returns false if a commit of the state machine's store has to wait for the log. */
+  /**
+   * Returns whether the state machine's store may commit now. If not, the commit waits until the
+   * applied entries are in this member's log on disk.
+   */
   public boolean requestStoreCommit() {
     return ports.storedIndex() == Applier.NO_STORE || logBeforeStore.requestCommit(handed);
   }
@@ -249,9 +262,9 @@ public final class Applying {
   }
 
   /**
-   * Returns whether the member may need further entries before it can resume applying. Examples are
-   * an entry that skips the failing command, and an entry that commits that skip. Until they
-   * arrive, it may be impossible to take a snapshot.
+   * Returns whether the member may need further entries before it can resume applying. It may need
+   * an entry that skips the failing command, or a later entry without which that skip cannot be
+   * committed. Until those entries arrive, the member may be unable to take a snapshot.
    *
    * @param stateIsComing whether a peer is sending a snapshot, which makes a skip unnecessary
    */
@@ -370,7 +383,7 @@ public final class Applying {
 
   /**
    * Resumes from the store if the committed log contains the store's last entry. Stops applying if
-   * that can never happen.
+   * the log can never be shown to contain that entry.
    */
   private void verifyStore(UnprovenStoreException store, NodeState state) {
     SnapshotDescriptor proof = store.proof(state, base);
@@ -451,7 +464,7 @@ public final class Applying {
     ApplyRule.Verdict verdict = decide(state);
     if (verdict.restores()) {
       if (!failure.exists() && reportedIndex < handed) {
-        return; // outstanding reports would be attributed to the restored state
+        return; // wait, or late reports on the old state would count for the restored state
       }
       restoreOwn();
       verdict = decide(state);
@@ -508,7 +521,7 @@ public final class Applying {
 
   /** Reads the next batch from disk while the state machine applies the current one. */
   private void handUnloaded(NodeState state, long through) {
-    if (reportedIndex >= handed || handed == 0) { // a start without a snapshot restores nothing
+    if (reportedIndex >= handed || handed == 0) { // at 0, there is no restore to wait for
       aheadBytes = 0;
       hand(state, loader.load(handed, through), loader::entry);
     }
