@@ -87,8 +87,8 @@ public final class ConfigurationFile {
   }
 
   /**
-   * Warns of top-level keys that no library knows. Such a key may be meant for use in
-   * substitutions, but more often it results from a misplaced closing brace.
+   * Warns of top-level keys that are in no library's {@code reference.conf}. Such a key may be
+   * meant for use in substitutions, but more often it results from a misplaced closing brace.
    */
   static void warnOfUnknownSections(Config file) {
     Set<String> unknown = new TreeSet<>(file.root().keySet());

@@ -83,8 +83,9 @@ final class ConfigurationLoader {
     for (String key : List.of("id", "data-dir", "cluster", "group", "members")) {
       requireSet(NODE + key);
     }
-    // Let the library accept an id that is not in the member list, and reject that id below.
-    // The library's own error would suggest running as a client, which the server cannot do.
+    // The setting unlisted = client makes NodeConfiguration accept an id that is not in the member
+    // list. Such an id is rejected below instead, because the error from NodeConfiguration would
+    // suggest running as a client, which the server cannot do.
     NodeConfiguration node =
         NodeConfiguration.of(
             config.withValue(NODE + "unlisted", ConfigValueFactory.fromAnyRef("client")));

@@ -86,7 +86,8 @@ final class Environment {
     Config config = ConfigFactory.empty("environment");
     for (Map.Entry<String, String> entry : KEYS.entrySet()) {
       String value = value(variables, entry.getKey());
-      if (value != null && !value.startsWith("tcp://")) { // Kubernetes injects such URLs
+      if (value != null
+          && !value.startsWith("tcp://")) { // Kubernetes sets such a URL for a service's port
         config =
             config.withValue(
                 PREFIX + entry.getValue(),
@@ -105,8 +106,8 @@ final class Environment {
 
   /**
    * Returns a variable's value without surrounding quotes and whitespace. Docker and systemd may
-   * leave these in place when they read an environment file. A value that is the exact name of an
-   * existing file is returned unchanged.
+   * leave those characters in the value when they read an environment file. A value that is the
+   * exact name of an existing file is returned unchanged.
    */
   static @Nullable String value(Map<String, String> variables, String name) {
     String given = variables.get(name);

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Adds the server's limits and data size to its reports. The limits are sent as entries of {@code
- * Explanation.queues}. They therefore need no new message type, and also reach members that run
- * release 0.2.0.
+ * Reports the usage of the server's limits in {@code raft why} and in the metrics, and the size of
+ * its data on the status page. The usage is sent as entries of the list {@code Explanation.queues}.
+ * It therefore needs no message type of its own, and members that run release 0.2.0 can read it.
  */
 final class NodeReports {
   private NodeReports() {}
@@ -46,7 +46,7 @@ final class NodeReports {
   private static ServerFacts facts(
       ServerConfiguration configuration, ServerState state, MeterRegistry metrics) {
     KeyValueStore.View keys = state.store().view();
-    // The timer exists once the group is formed.
+    // This metric is null until the group is formed.
     Timer writes = metrics.find("pekko.raft.command").tag("stage", "answered").timer();
     return new ServerFacts(
         configuration.httpAddresses(),

@@ -55,8 +55,8 @@ final class ProtectionSettings {
   }
 
   /**
-   * Rejects an empty variable or system property that would disable a protection configured
-   * elsewhere.
+   * Rejects an empty environment variable or system property that would disable a protection
+   * configured elsewhere.
    *
    * @param sources the settings from the environment and from the file, with their substitutions
    *     not yet resolved
@@ -85,7 +85,10 @@ final class ProtectionSettings {
     }
   }
 
-  /** Rejects a protection setting in the wrong block, unless it is also set in the right block. */
+  /**
+   * Rejects a protection setting that is in the wrong block of the configuration, unless it is also
+   * set in the right block.
+   */
   static void refuseMisplaced(Config all) {
     for (String key : Stream.concat(FILES.stream(), Stream.of(PROTECT_READS)).toList()) {
       String path = HTTP + "." + key;

@@ -45,9 +45,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running server: a {@link RaftMember} with a key-value store and structures, behind HTTP.
+ * A running server: a {@link RaftMember} with a key-value store and structures, which clients use
+ * over HTTP.
  *
- * <p>HTTP is served from the start. Until the group has formed, the responses explain the delay.
+ * <p>HTTP is served from the start. Until the group has formed, the responses explain what the node
+ * is waiting for.
  */
 final class RunningNode implements ServedNode {
   private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
@@ -123,10 +125,10 @@ final class RunningNode implements ServedNode {
   }
 
   /**
-   * Returns an observer for the case that the member first stops applying commands, which is not
-   * fatal, and later fails fatally. The observer reports the second failure. The member's {@code
-   * onFailure} callback cannot do so, because it fires only once and has already fired for the
-   * first.
+   * Returns an observer that reports a fatal failure which follows a non-fatal one. The non-fatal
+   * failure is that the member stops applying commands. The callback in {@link
+   * RaftGroupSetup#onFailure} fires only once, so it reports that first failure and misses the
+   * fatal one.
    */
   private static NodeObservers laterFailureObserver(Consumer<OperatorException> onFailure) {
     return new NodeObservers(

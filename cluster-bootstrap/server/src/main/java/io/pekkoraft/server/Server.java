@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the server process. The exit code is 0 after a requested stop (SIGTERM, Ctrl-C), and 1 after
- * an unexpected error. After an {@link OperatorException}, the process prints its message to
- * standard error and exits with its code.
+ * an unexpected error. After an {@link OperatorException}, the process prints the exception's
+ * message to standard error and exits with the exception's exit code.
  */
 public final class Server {
   private static final String LOGGING = "logback.configurationFile";

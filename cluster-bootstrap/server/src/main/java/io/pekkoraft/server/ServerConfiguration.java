@@ -14,9 +14,8 @@ import java.util.Map;
  * The server's validated configuration. {@code reference.conf} explains each key.
  *
  * <p>The server must be in the member list. It cannot run as a client, because it answers from its
- * own copy of the state. A server that is not in the list does not join as a learner either,
- * because that learner would stay in the group after Kubernetes had scaled down and deleted its
- * pod.
+ * own copy of the state. Nor does an unlisted server join as a learner. If it did, and Kubernetes
+ * later deleted its pod when scaling down, the learner would stay in the group.
  *
  * @param node the settings common to all pekko-raft processes
  * @param self this node, with host and port

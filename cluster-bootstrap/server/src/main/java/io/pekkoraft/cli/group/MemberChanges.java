@@ -21,13 +21,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The commands that change the members or the leader. Each retries while the group is not ready.
+ * The commands that change the members or the leader. Each command retries while the group is not
+ * ready for the change.
  */
 public final class MemberChanges {
   private static final String LEARNER =
-      "Let the member receive the log without voting, until it is added again without this"
-          + " option. It need not have joined yet. This is refused if the journal places its"
-          + " partitions automatically.";
+      "Let the member receive the log without voting, until it is added again without this option."
+          + " The node need not have joined the group yet. This option is refused if the journal"
+          + " places its partitions automatically.";
 
   private MemberChanges() {}
 
@@ -42,7 +43,7 @@ public final class MemberChanges {
 
   /**
    * Hides the group's name from the output if the process runs only one group and the change
-   * affects only one.
+   * affects only one group.
    */
   private static Map<String, Group> forOutput(Map<String, Group> groups, ProcessGroups process) {
     return groups.size() > 1 || process.areSeveral()
@@ -123,9 +124,9 @@ public final class MemberChanges {
         requireCanLearn(id, application);
         return add(console, application, process.meantForAll(), deadline);
       }
-      // If the application has only one group besides the coordination group, the node has to join
-      // only that one. The new node might not start the coordination group until its first
-      // singleton starts.
+      // If the application has only one group besides the coordination group, the new node has to
+      // join only that group, because the node might not start the coordination group until its
+      // first singleton starts.
       Set<String> required = process.only().map(Set::of).orElseGet(process::meantForAll);
       Map<String, Group> first = concerned(application, required);
       return new Change(console, first, deadline)
@@ -176,7 +177,8 @@ public final class MemberChanges {
       description = {
         "Remove a member from the group.",
         "With --member, the member is removed from the groups of all processes. If the journal"
-            + " places its partitions automatically, they first move to other nodes."
+            + " places its partitions automatically, the member's partitions first move to other"
+            + " nodes."
       },
       footer = {"  raft remove d", "  raft remove d --member 10.0.0.1:2551"})
   public static final class Remove extends ChangeCommand {
@@ -195,7 +197,9 @@ public final class MemberChanges {
       Optional<StorageNodes> storage = application.storageNodes();
       if (storage.isPresent()) {
         storage.get().vacate(id, deadline, console::progress);
-        application = process.ofApplication(); // Moving the partitions may have taken hours.
+        application =
+            process
+                .ofApplication(); // Ask again, because moving the partitions may have taken hours.
       }
       return new Change(console, toLeave(id, application, console), deadline).remove(id);
     }
@@ -234,7 +238,7 @@ public final class MemberChanges {
       return replace(console, toLeave(old, application, console), application.storageNodes());
     }
 
-    /** The old member stays in all groups until the new one is in all of them. */
+    /** The old member stays in all groups until the new member has been added to all of them. */
     private int replace(
         Console console, Map<String, Group> groups, Optional<StorageNodes> storage) {
       if (old.equals(next)) {
@@ -257,8 +261,8 @@ public final class MemberChanges {
 
     /**
      * Warns if an even number of voters remains, which suggests that the user named an existing
-     * member as NEW by mistake. The command cannot refuse a NEW that already votes, because a new
-     * node that has joined by itself also votes already.
+     * member as NEW by mistake. The command cannot detect that mistake by checking whether NEW
+     * already votes, because a new node may have joined and become a voter by itself.
      */
     private void warnOfFewerVoters(Console console, Map<String, Group> groups) {
       ProcessGroups.inEach(groups, (name, group) -> remainingVoters(group)).values().stream()
@@ -285,7 +289,7 @@ public final class MemberChanges {
       name = "transfer",
       description = {
         "Hand the leadership to another member.",
-        "With --member, this covers each of that process's groups in which the new leader is a"
+        "With --member, this covers all of the given process's groups in which the new leader is a"
             + " member."
       },
       footer = {"  raft transfer", "  raft transfer b"})

@@ -29,7 +29,10 @@ public final class SnapshotCommand extends GroupCommand {
    */
   private record Row(String id, @Nullable Long index, String error) {}
 
-  /** Waits for the full request timeout, so that a slow node is not skipped. */
+  /**
+   * Waits for each node's status as long as for any other request, so that a slow node is not
+   * skipped.
+   */
   @Override
   Duration defaultTimeout() {
     return NodeClient.TIMEOUT;

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description = {
-      "Show the role, the term and the leader of nodes; --json adds their versions.",
+      "Show the role, the term and the leader of each node; --json adds the nodes' versions.",
       "It shows the node given with --node, or the nodes of the local cluster.",
       "The exit code is 0 if any node answers. With --check it is 0 only if a write can succeed."
     },

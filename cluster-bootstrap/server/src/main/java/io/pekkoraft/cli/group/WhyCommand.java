@@ -24,10 +24,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "why",
     description = {
-      "Explain what members and clients wait for, and what has changed.",
+      "Explain what members and clients are waiting for, and what has changed in the group"
+          + " recently.",
       "It asks the leader, or all members if there is no leader. If a single --node is given, it"
           + " asks that node.",
-      "It gives up if no node answers within 1.5 seconds, or within a longer --timeout."
+      "It gives up if no node answers within 1.5 seconds, or within --timeout if that is longer."
     },
     footer = {"  raft why", "  raft why b"})
 public final class WhyCommand extends GroupCommand {
@@ -91,7 +92,8 @@ public final class WhyCommand extends GroupCommand {
             .filter(node -> !node.answers() && isMember(node, survey))
             .map(Node::name)
             .toList();
-    // The leader knows its followers' logs, but not whether their state machines have stopped.
+    // The leader does not know whether a follower's state machine has stopped, so add the problems
+    // that the other members report in their own status.
     Map<String, String> complaints = new LinkedHashMap<>();
     shown.stream()
         .filter(node -> id.isEmpty() && !asked.contains(node))

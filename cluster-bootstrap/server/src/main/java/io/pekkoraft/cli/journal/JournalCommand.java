@@ -133,7 +133,10 @@ public final class JournalCommand extends Subcommand {
 
   @Command(name = "events", description = "Show the events of an entity, the oldest first.")
   static final class Events extends OfEntity {
-    @Option(names = "--from", paramLabel = "N", description = "The first sequence number.")
+    @Option(
+        names = "--from",
+        paramLabel = "N",
+        description = "The sequence number of the first event to show.")
     long from = 1;
 
     @Mixin PageSize page = new PageSize(100);
@@ -146,7 +149,10 @@ public final class JournalCommand extends Subcommand {
 
   @Command(name = "snapshots", description = "Show the snapshots of an entity, the newest first.")
   static final class Snapshots extends OfEntity {
-    @Option(names = "--from", paramLabel = "N", description = "The highest sequence number.")
+    @Option(
+        names = "--from",
+        paramLabel = "N",
+        description = "The highest sequence number to show.")
     long from = Long.MAX_VALUE;
 
     @Mixin PageSize page = new PageSize(10);
@@ -179,10 +185,16 @@ public final class JournalCommand extends Subcommand {
         description = "The entity type, instead of a tag.")
     @Nullable String type;
 
-    @Option(names = "--min-slice", paramLabel = "N", description = "With --type. Default: 0.")
+    @Option(
+        names = "--min-slice",
+        paramLabel = "N",
+        description = "With --type: the first slice to include. Default: 0.")
     int minSlice;
 
-    @Option(names = "--max-slice", paramLabel = "N", description = "With --type. Default: 1023.")
+    @Option(
+        names = "--max-slice",
+        paramLabel = "N",
+        description = "With --type: the last slice to include. Default: 1023.")
     int maxSlice = 1023;
 
     @Override
@@ -207,7 +219,8 @@ public final class JournalCommand extends Subcommand {
   @Command(
       name = "pause",
       description =
-          "Pause a projection, also across restarts, and wait until its handler has stopped.")
+          "Pause a projection, and wait until its handler has stopped. It stays paused after a"
+              + " restart.")
   static final class Pause extends OfProjection {
     @Override
     int runIn(JournalSession session) {
@@ -223,9 +236,7 @@ public final class JournalCommand extends Subcommand {
     }
   }
 
-  @Command(
-      name = "skip",
-      description = "Let a projection continue after the event at which it is stuck.")
+  @Command(name = "skip", description = "Let a projection skip the event at which it is stuck.")
   static final class Skip extends OfProjection {
     @Mixin Confirmation confirmation = new Confirmation();
 
@@ -242,7 +253,8 @@ public final class JournalCommand extends Subcommand {
     @Option(
         names = "--offset",
         paramLabel = "N",
-        description = "The offset of the last event to leave out.")
+        description =
+            "The offset of the last event to leave out. The projection starts with the next event.")
     long offset;
 
     @Mixin Confirmation confirmation = new Confirmation();

@@ -27,7 +27,10 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the request of a subcommand, prints the result, and returns the exit code. */
+/**
+ * Runs the subcommands of {@code raft journal}. Each method sends a request to the journal, prints
+ * the result, and returns the exit code.
+ */
 final class JournalSession {
   private final JournalAdmin admin;
   private final Duration timeout;

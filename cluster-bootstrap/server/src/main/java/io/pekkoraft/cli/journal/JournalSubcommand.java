@@ -31,7 +31,7 @@ abstract class JournalSubcommand extends Subcommand {
       names = "--config",
       order = 51,
       paramLabel = "FILE",
-      description = "The application's configuration, if its Artery uses TLS.")
+      description = "The application's configuration file. It is needed if Artery uses TLS.")
   @Nullable Path config;
 
   @Option(

@@ -20,8 +20,8 @@ final class KeyFile {
   private KeyFile() {}
 
   /**
-   * Returns each key with its line number as the value. Warns about skipped lines, and about keys
-   * with surrounding whitespace.
+   * Returns a map from each key to a value that names the key's line number. Warns about skipped
+   * lines, and about keys with surrounding whitespace.
    */
   static Map<String, byte[]> read(Path file, Console console) throws IOException {
     Map<String, byte[]> pairs = new LinkedHashMap<>();

@@ -50,7 +50,7 @@ public final class LoadCommand extends Subcommand {
   @Option(
       names = "--in-flight",
       paramLabel = "N",
-      description = "How many writes may be unanswered. Default: 4096.")
+      description = "How many writes may be unanswered at a time. Default: 4096.")
   int inFlight = 4096;
 
   @Mixin NodeOptions nodes = new NodeOptions();
@@ -173,7 +173,7 @@ public final class LoadCommand extends Subcommand {
         ? answered
         : String.format(
             Locale.ROOT,
-            "%s; of those in flight at a node that died, %.2f s",
+            "%s; the longest write in flight at a node that died took %.2f s",
             answered,
             loader.longestOfLost().toMillis() / 1e3);
   }

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * because an idempotency key for each batch would fill the server's idempotency table, which all
  * clients share.
  *
- * <p>Requests are spread over all nodes. When one node dies, only a few writes need a retry, and
- * the other nodes are already warmed up.
+ * <p>Requests are spread over all nodes. So when one node dies, only a few writes need a retry, and
+ * the JVMs of the other nodes are already warmed up.
  */
 public final class Loader {
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
@@ -75,7 +75,7 @@ public final class Loader {
     final long since = System.nanoTime();
     final CountDownLatch open;
 
-    /** Whether an attempt got no response. */
+    /** Whether any attempt to write this batch got no response. */
     volatile boolean lost;
 
     Writes(Map<String, byte[]> pairs, CountDownLatch open) {
@@ -85,7 +85,7 @@ public final class Loader {
   }
 
   /**
-   * @param inFlight how many writes may be unanswered
+   * @param inFlight how many writes may be unanswered at a time
    */
   public Loader(List<NodeClient> nodes, int inFlight) {
     this.nodes = List.copyOf(nodes);

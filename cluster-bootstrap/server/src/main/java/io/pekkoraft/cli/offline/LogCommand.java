@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Check, print or repair the log and the snapshots of a stopped node.",
       "Exit codes: 0 all is well, 1 a torn last write (never acknowledged; the next start cuts it"
-          + " off), 2 usage error, 3 damage, 4 in use, 5 written by a later version, 6 cannot be"
-          + " read or written."
+          + " off), 2 usage error, 3 damaged data, 4 the directory is in use, 5 the data was"
+          + " written by a later version, 6 the directory cannot be read or written."
     },
     footer = {"  raft log verify data/a", "  raft log repair --torn-tail data/a"})
 public final class LogCommand extends Subcommand {
@@ -41,14 +41,14 @@ public final class LogCommand extends Subcommand {
         "verify: run the checks that a node runs at startup.",
         "dump: print each batch and record as JSON.",
         "stats: print sizes and numbers as JSON.",
-        "repair: cut off a torn last write. Only this action writes."
+        "repair: cut off a torn last write. Only this action changes files."
       })
   Action action = Action.VERIFY;
 
   @Parameters(
       index = "1",
       paramLabel = "DIR",
-      description = "A data directory, one of its subdirectories, or a copy.")
+      description = "A data directory, one of its subdirectories, or a copy of either.")
   Path directory = Path.of("");
 
   @Option(

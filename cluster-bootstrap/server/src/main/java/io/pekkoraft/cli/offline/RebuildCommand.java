@@ -11,12 +11,12 @@ import picocli.CommandLine.Option;
 
 /**
  * The base class of {@code raft recover} and {@code raft restore}, which both prepare a data
- * directory from which groups start again.
+ * directory from which a node restarts its groups.
  */
 abstract class RebuildCommand extends Subcommand {
   static final String OLD_HOLDERS =
-      "Clients may still rely on locks and leases that the new group does not know. After the old"
-          + " group has stopped, wait for the longest time to live of any lock or lease before"
+      "Clients may still rely on locks and leases that the new group does not know about. After the"
+          + " old group has stopped, wait for the longest time to live of any lock or lease before"
           + " you start the new group.";
 
   static final String REPLACES_RUNNING =

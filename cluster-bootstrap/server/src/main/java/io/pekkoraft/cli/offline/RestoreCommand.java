@@ -33,7 +33,7 @@ public final class RestoreCommand extends RebuildCommand {
       paramLabel = "FILE",
       description =
           "A directory of backup sets (the newest complete set is used), a single set, or one"
-              + " backup file for each group.")
+              + " backup file for each group. A set holds one backup of each group.")
   List<Path> backups = new ArrayList<>();
 
   @Option(
@@ -81,11 +81,11 @@ public final class RestoreCommand extends RebuildCommand {
     if (repairs) {
       console.note(
           REPLACES_RUNNING.formatted(groups)
-              + " To call that off, put the kept directory back first.");
+              + " To prevent that, put the kept directory back before you start the node.");
     } else if (cluster.isEmpty()) {
       console.note(
           "Writes after the backup will be lost. Stop all other nodes before you start this one. If"
-              + " they still work, you need no backup: start this node with an empty data"
+              + " those nodes still work, you need no backup: start this node with an empty data"
               + " directory.");
     }
     console.note(OLD_HOLDERS);

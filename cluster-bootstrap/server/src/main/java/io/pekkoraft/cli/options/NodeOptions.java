@@ -44,8 +44,8 @@ public final class NodeOptions {
       order = 60,
       paramLabel = "TIME",
       description =
-          "How long to wait for the other members once the first has answered. Default: 1s, or 2s"
-              + " with --member.")
+          "How long to wait for the other members once the first member has answered. Default: 1s,"
+              + " or 2s with --member.")
   @Nullable Duration timeout;
 
   /** Returns the directory of the local cluster. */

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A key with its value.
  *
  * @param value null if the key was deleted
- * @param revision the key's revision; 0 for a key that does not belong to a map
+ * @param revision the key's revision; 0 for a key under {@code /kv}, because only the keys of a map
+ *     have revisions
  */
 @SuppressWarnings("ArrayRecordComponent") // printed, not compared
 record Entry(String key, byte @Nullable [] value, long revision) {

@@ -77,10 +77,10 @@ final class GuardedProcess implements AutoCloseable {
   }
 
   /**
-   * Returns whether the program is still running, or any descendant that was told to terminate.
-   * Descendants are checked because a shell exits at once on that signal and leaves its children
-   * running. A process without a command line is a zombie. It counts as ended, because in a
-   * container it may never be reaped.
+   * Returns whether the program, or any descendant that was sent a termination signal, is still
+   * running. Descendants are checked because a shell exits at once on that signal and leaves its
+   * children running. A process without a command line is a zombie. It counts as ended, because in
+   * a container it may never be reaped.
    */
   private boolean isRunning(Process program) {
     return program.isAlive()
@@ -125,7 +125,8 @@ final class GuardedProcess implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {
-      // The hook is running, and ends now.
+      // The JVM is shutting down, so the hook is already running. It returns because closed is now
+      // complete.
     }
   }
 }

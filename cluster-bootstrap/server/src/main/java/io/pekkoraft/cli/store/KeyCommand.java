@@ -19,8 +19,8 @@ abstract class KeyCommand extends Subcommand {
       order = 40,
       paramLabel = "NAME",
       description =
-          "Use the keys of this map instead of those under /kv. Only maps have watches, conditions"
-              + " and expiry.")
+          "Use the keys of this map instead of the plain keys under the HTTP path /kv. Only maps"
+              + " have watches, conditions and expiry.")
   @Nullable String map;
 
   @Mixin NodeOptions nodes = new NodeOptions();
@@ -30,8 +30,8 @@ abstract class KeyCommand extends Subcommand {
       order = 61,
       paramLabel = "SECONDS",
       description =
-          "How long to keep trying while no node can serve. Default: 10; for watch and delete"
-              + " --prefix, 60.")
+          "How long to keep trying while no node can serve the request. Default: 10 seconds, or 60"
+              + " for watch and delete --prefix.")
   @Nullable Duration wait;
 
   @Override

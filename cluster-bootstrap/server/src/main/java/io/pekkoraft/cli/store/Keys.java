@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * The keys of one map, or those under {@code /kv}.
+ * Reads and writes the keys of one map, or the plain keys under the HTTP path {@code /kv}.
  *
  * @param map the map's name, or empty for the keys under {@code /kv}
  * @param retryTimeout how long each request is retried
@@ -64,7 +64,7 @@ record Keys(Store store, String map, Duration retryTimeout) {
     return answer.number("Raft-Index");
   }
 
-  /** Deletes all keys with a prefix, and counts them. */
+  /** Deletes all keys with a prefix, and returns how many keys were deleted. */
   long deleteAll(String prefix, AtomicLong deleted) {
     try {
       String target =

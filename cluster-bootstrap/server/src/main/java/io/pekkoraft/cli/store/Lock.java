@@ -17,9 +17,10 @@ import java.util.function.Consumer;
  * The client side of a lock that the group manages. The lock's owner is a unique id that only this
  * process uses.
  *
- * <p>The time to live is measured from when a request was sent. The lock is renewed after 20% of
- * that time. If no renewal succeeds, the program that runs under the lock is told to stop at 70%,
- * and must have stopped at 90%. The last 10% allow for clock drift.
+ * <p>The lock's time to live is measured from when the last successful renewal was sent. The lock
+ * is renewed again after 20% of the time to live. If no renewal succeeds, the program that runs
+ * under the lock is told to stop at 70%, and must have stopped at 90%. The last 10% allow for clock
+ * drift.
  *
  * <p>The owner keeps its place in the lock's queue between requests, so that it needs only one
  * connection while it waits.
@@ -29,8 +30,8 @@ final class Lock {
   private static final Duration WAIT_PER_REQUEST = Duration.ofSeconds(3);
 
   /**
-   * How long the owner keeps its place in the queue. Long enough for a request to time out and be
-   * retried at another node.
+   * How long the owner keeps its place in the queue. This is long enough for a request to time out
+   * and be retried at another node.
    */
   private static final Duration PLACE_IN_QUEUE = Duration.ofSeconds(15);
 
@@ -79,8 +80,8 @@ final class Lock {
         token = renew(Deadline.in(tenths(7)));
         return token;
       } catch (RequestFailedException failed) {
-        // If the owner has left the queue since the first attempt, an older node answers the retry
-        // with "Rejected".
+        // An older node answers a retried request with "Rejected" if the owner has left the lock's
+        // queue since the first attempt. That answer also means that the lock was not granted.
         boolean notGranted = failed.is("Held") || (failed.is("Rejected") && failed.mayBeDone());
         if (!(notGranted || failed.isTemporary()) || deadline.hasPassed()) {
           throw failed;
@@ -98,7 +99,7 @@ final class Lock {
       if (!failed.is("Malformed")) {
         throw failed;
       }
-      ask(deadline, ""); // An older node does not know the parameter.
+      ask(deadline, ""); // An older node does not know the "queue" parameter.
     }
   }
 
@@ -197,7 +198,7 @@ final class Lock {
       if (failed.is("NotMet")) {
         return failed.mayBeDone();
       }
-      if (byToken && failed.is("Malformed")) { // An older node does not know the parameter.
+      if (byToken && failed.is("Malformed")) { // An older node does not know the "token" parameter.
         return release(false);
       }
       throw failed;

@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
     customSynopsis = "raft lock [OPTIONS] NAME -- COMMAND [ARGUMENT...]",
     description = {
       "Run a command while holding a lock.",
-      "The lock is renewed while the command runs, and released when it ends. The command finds the"
-          + " fencing token in PEKKO_RAFT_LOCK_TOKEN. If the lock is lost, the command gets"
-          + " SIGTERM, and then SIGKILL.",
+      "The lock is renewed while the command runs, and released when the command ends. The command"
+          + " finds the fencing token in PEKKO_RAFT_LOCK_TOKEN. If the lock is lost, the command"
+          + " gets SIGTERM, and then SIGKILL.",
       "The exit code is the command's own, or 75 if the lock was not obtained, 76 if it was lost,"
           + " and 127 if the command cannot be started."
     },
@@ -60,7 +60,7 @@ public final class LockCommand extends Subcommand {
   @Option(
       names = "--permits",
       paramLabel = "N",
-      description = "Let N holders run at once. All must give the same number. Default: 1.")
+      description = "Let N holders run at once. All holders must give the same number. Default: 1.")
   int permits = 1;
 
   @Option(
@@ -125,8 +125,9 @@ public final class LockCommand extends Subcommand {
   }
 
   /**
-   * Returns whether the user's command has kept all its arguments. Without {@code --}, picocli
-   * would take an argument such as {@code --json} as an option of {@code raft lock}.
+   * Returns whether the command to run still has all its arguments after picocli's parsing. Without
+   * {@code --}, picocli would take an argument such as {@code --json} as an option of {@code raft
+   * lock}.
    */
   private boolean isCommandIntact() {
     List<String> words = Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs();
@@ -134,8 +135,8 @@ public final class LockCommand extends Subcommand {
   }
 
   /**
-   * Tries to release the lock, because an unanswered request may have been granted. If the release
-   * fails, the lock expires.
+   * Tries to release the lock after a failed acquisition, because an unanswered request may have
+   * been granted. If the release fails, the lock expires.
    */
   private static void giveUp(Lock lock) {
     boolean unused = Thread.interrupted();

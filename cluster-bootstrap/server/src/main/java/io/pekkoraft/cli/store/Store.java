@@ -94,7 +94,8 @@ final class Store {
   }
 
   /**
-   * Chooses the first node that answers and seems able to serve, without waiting for frozen nodes.
+   * Chooses the first node that answers and seems able to serve requests. It does not wait for the
+   * other nodes, which may be frozen.
    */
   private Node choose(Set<String> tried) {
     Predicate<Node> promising =

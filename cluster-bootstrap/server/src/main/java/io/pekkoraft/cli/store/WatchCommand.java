@@ -25,7 +25,10 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  raft watch --map services mail-", "  raft watch --map services --existing --json"})
 public final class WatchCommand extends KeyCommand {
-  /** A healthy node sends a line at least every 15 seconds. */
+  /**
+   * Longer than 15 seconds, because a healthy node sends a line at least that often, even if no key
+   * changes.
+   */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
   @Parameters(

@@ -17,7 +17,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Collects the condition of every node of an application, that is, whether the node is ready and
- * can run entities. It asks one node first, and then every node that an answer mentions.
+ * can run entities. It asks one node first. Each answer lists that node's peers, which are asked
+ * next.
  */
 public final class ConditionSurvey {
   /**

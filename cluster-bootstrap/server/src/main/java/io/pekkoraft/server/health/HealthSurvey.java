@@ -16,7 +16,8 @@ import java.util.Optional;
  *
  * @param basis the answer from which the list of members is taken
  * @param answers the answers that arrived in time, including {@code basis}
- * @param stalled whether the leader applied no entry between two requests
+ * @param stalled whether the leader had entries to apply, and had applied none of them when it was
+ *     asked a second time
  */
 public record HealthSurvey(Explanation basis, List<Answer> answers, boolean stalled) {
 

@@ -10,21 +10,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The state of each node of an application, for {@code raft health} and the status page. */
+/** The health of each node of an application, for {@code raft health} and the status page. */
 public record NodesHealth(List<Row> rows) {
 
   /** The state of a node. */
   public enum State {
     WORKS("healthy"),
     /**
-     * The node has not reported its condition, but there is no sign of a problem. Perhaps it does
-     * not use pekko-raft.
+     * The node has not reported whether it works, but there is no sign of a problem. Perhaps the
+     * node does not use pekko-raft.
      */
     UNKNOWN("unknown"),
     NOT_READY("degraded"),
     /**
-     * The node runs a member, does not answer, and holds no shards of Cluster Sharding. The health
-     * of each of its groups shows whether writes are affected.
+     * The node is a member of a group and does not answer. It holds no shards of Cluster Sharding,
+     * so it blocks no entities. Whether writes are affected is reported separately, in the health
+     * of each of its groups.
      */
     DOWN("degraded"),
     CANNOT_WORK("failing");

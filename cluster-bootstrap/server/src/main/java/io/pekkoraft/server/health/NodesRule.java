@@ -9,7 +9,9 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Derives the state of each node from the answers of a {@link ConditionSurvey}. */
+/**
+ * Derives the health of each node from the answers that a {@link ConditionSurvey} has collected.
+ */
 final class NodesRule {
   private final Map<String, RemoteAnswer> answers;
   private final Map<String, String> errors;

@@ -62,8 +62,8 @@ public final class Surveyor {
   }
 
   /**
-   * Surveys the group. Completes within one second of the local member's answer, or within three if
-   * the leader has to be asked twice.
+   * Surveys the group. Completes within one second of the local member's answer. It may take three
+   * seconds if the leader has to be asked a second time, to check whether the group is stalled.
    *
    * @param local this process's member of the group
    */
@@ -96,7 +96,8 @@ public final class Surveyor {
                   isLocal ? first : new Answer(first.why(), first.took(), byAddress))
               : ask(byAddress));
     }
-    if (status.configuration().member(status.node()) == null) { // removed, or not yet joined
+    if (status.configuration().member(status.node())
+        == null) { // The member that answered first was removed, or has not joined yet.
       asked.add(CompletableFuture.completedFuture(first));
     }
     Executor later =

@@ -16,7 +16,10 @@ import java.util.function.Predicate;
  * problem that was found.
  */
 final class VerdictRule {
-  /** The name under which the server lists its store in {@link Explanation#queues}. */
+  /**
+   * The name of the entry in {@link Explanation#queues} in which the server reports how much memory
+   * its stored data uses.
+   */
   private static final String STORE = "store";
 
   private final HealthSurvey survey;
@@ -153,8 +156,9 @@ final class VerdictRule {
   }
 
   /**
-   * Returns a member's problem, or an empty string. Lag is checked here, because the status's
-   * reason does not mention it. Witnesses are exempt, since they have no state.
+   * Returns a member's problem, or an empty string. If the status names no problem, {@link
+   * RaftHealth} also checks whether the member's state lags behind the leader's. Witnesses are
+   * exempt from that check, since they have no state.
    */
   static String problem(RaftStatus status) {
     return !status.reason().isEmpty() || status.configuration().isWitness(status.node())

@@ -16,27 +16,31 @@ import java.util.stream.Stream;
  *
  * <p>A connection is busy from the moment a request's headers are complete until the response ends.
  * A client that sends its headers slowly therefore counts as idle and can be replaced. So no
- * timeout for headers is needed. Such a timeout could cut off an honest client on a slow link.
- * Thread-safe.
+ * timeout for headers is needed. Such a timeout could cut off an honest client on a slow link. This
+ * class is thread-safe.
  */
 final class ConnectionSlots {
-  /** The number of connections beyond the limit that are kept open to read their first request. */
+  /**
+   * How many connections beyond the limit are kept open, so that the server can read their first
+   * request.
+   */
   static final int BEYOND = 128;
 
   /** How long a connection must be unused before another connection may replace it. */
   static final Duration IDLE = Duration.ofSeconds(1);
 
   /**
-   * The kinds of request that wait for another client's action. They must not take all connections,
-   * because that client needs one too.
+   * The kinds of long request. A long request waits for another client's action, such as a write or
+   * the release of a lock. Long requests must not take all connections, because the other client
+   * needs a connection too.
    */
   enum LongRequest {
     WATCH(4),
     LOCK_WAIT(8);
 
     /**
-     * A request of this kind is refused unless {@code 1/freePart} of the slots remain available for
-     * short requests.
+     * A request of this kind is refused unless the fraction {@code 1/freePart} of the connection
+     * limit remains available for short requests.
      */
     private final int freePart;
 
@@ -106,7 +110,7 @@ final class ConnectionSlots {
     }
 
     /**
-     * Records that the head of a request has arrived. The connection stays open until {@link
+     * Records that the headers of a request have arrived. The connection stays open until {@link
      * #answered}.
      *
      * @return false if the connection is already being closed, so that no answer could be sent
@@ -133,8 +137,8 @@ final class ConnectionSlots {
     }
 
     /**
-     * Returns whether the connection is within the limit. A connection that is beyond the limit
-     * first takes a free slot, if there is one.
+     * Returns whether this connection is one of the served connections. If it is beyond the limit
+     * and a place has become free, this method gives it that place and returns true.
      */
     boolean isServed() {
       synchronized (ConnectionSlots.this) {
@@ -162,8 +166,8 @@ final class ConnectionSlots {
     }
 
     /**
-     * Frees the slot, and gives it to a busy connection beyond the limit. May be called more than
-     * once.
+     * Removes this connection. If that makes room within the limit, a busy connection from beyond
+     * the limit takes its place. May be called more than once.
      */
     void closed() {
       synchronized (ConnectionSlots.this) {

@@ -43,7 +43,8 @@ final class ConnectionTable {
 
   /**
    * The size limit for all headers of a request, as in nginx. It is needed because headers stay in
-   * memory until the response is sent, and do not count against the memory budget.
+   * memory until the response is sent, and do not count against the node's memory budget for
+   * requests.
    */
   private static final int MAX_HEADER_BYTES = 32 << 10;
 
@@ -145,7 +146,7 @@ final class ConnectionTable {
               && request.getUri().query().get("wait").filter(NO_TIME.negate()).isPresent();
       return waits ? LongRequest.LOCK_WAIT : null;
     } catch (IllegalArgumentException | IllegalUriException malformed) {
-      return null; // A malformed request is rejected at once.
+      return null; // A malformed request never waits, because it is rejected at once.
     }
   }
 

@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers each of the node's HTTP requests before the request's deadline. Every request takes the
- * same steps: it is looked up in {@link Routes}, passes {@link HttpProtection} and {@link
+ * Answers the HTTP requests that the node receives, each within the request timeout. Every request
+ * takes the same steps: it is looked up in {@link Routes}, passes {@link HttpProtection} and {@link
  * RequestCheck}, and goes to its route's handler.
  *
- * <p>{@link HttpServer} answers {@code HEAD} wherever there is a {@code GET}.
+ * <p>{@link HttpServer} also answers {@code HEAD} requests for every {@code GET} route.
  */
 public final class HttpApi {
   private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);

@@ -16,8 +16,8 @@ public final class HttpServer {
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   /**
-   * Long enough for a map's name and two parameters of 1,024 bytes each, such as {@code prefix} and
-   * {@code after}, even if every byte is percent-encoded.
+   * The maximum length of a URI. It is enough for a map's name and two parameters of 1,024 bytes
+   * each, such as {@code prefix} and {@code after}, even if every byte is percent-encoded.
    */
   private static final int MAX_URI_LENGTH = 10 << 10;
 
@@ -66,7 +66,8 @@ public final class HttpServer {
                 .withUriParsingMode(Uri.RELAXED)
                 .withMaxUriLength(
                     Math.max(configured.getParserSettings().getMaxUriLength(), MAX_URI_LENGTH))
-                // Pekko would log a header that it cannot parse, which could leak a token.
+                // With header parsing on, Pekko would log a header that it cannot parse, which
+                // could leak an access token.
                 .withModeledHeaderParsing(false)
                 .withIncludeSslSessionAttribute(true))
         .withRawRequestUriHeader(true)

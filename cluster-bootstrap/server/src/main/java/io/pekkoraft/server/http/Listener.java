@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts sockets, and puts TLS and Pekko's HTTP layer on each. Pekko's own binding does the same,
- * but does not allow inserting {@link UnparsedInput}, and does not count sockets that wait to be
- * closed.
+ * but has two drawbacks. It does not allow inserting the stage {@link UnparsedInput}, which limits
+ * the memory of bytes that have not been parsed yet. And its connection limit does not count
+ * sockets that are waiting to be closed.
  */
 final class Listener {
   private static final Duration LAST_ANSWERS = Duration.ofMillis(100);
@@ -73,7 +74,8 @@ final class Listener {
     this.engines = engines;
     this.connections = connections;
     this.limits = limits;
-    this.layer = httpLayer().reversed(); // built once: filling the parser's tables is slow
+    this.layer =
+        httpLayer().reversed(); // built only once, because creating Pekko's HTTP parser is slow
   }
 
   CompletionStage<Tcp.ServerBinding> bind(String host, int port) {

@@ -53,7 +53,10 @@ final class Routes {
       "A snapshot belongs to one node and is safe to repeat: send the request without the header";
   private static final int MAX_UNEXPECTED_BODY_BYTES = 1024;
 
-  /** A backup is streamed from a file, through a few buffers. */
+  /**
+   * The memory that a backup request reserves. A backup is streamed from a file, so it needs only a
+   * few buffers.
+   */
   private static final int BACKUP_BUFFER_BYTES = 512 << 10;
 
   private final ServedNode node;

@@ -25,11 +25,13 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Charges the {@link MemoryBudget} for the bytes that Pekko's parser buffers for one connection.
- * The parser buffers a request head or a body chunk until it is complete, which can take 1 MiB per
- * connection.
+ * The parser buffers a request's headers, or a chunk of its body, until that part is complete. The
+ * buffer can grow to 1 MiB per connection.
  */
 final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbound>> {
-  /** The parser holds both the raw bytes and their parsed form. */
+  /**
+   * Each byte is charged twice, because the parser holds both the raw bytes and their parsed form.
+   */
   private static final int COPIES = 2;
 
   private final Inlet<SslTlsInbound> in = Inlet.create("UnparsedInput.in");
@@ -52,8 +54,9 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
   }
 
   /**
-   * Must be called for each request that the parser emits. Returns a replacement request, which
-   * also tells this stage whenever the parser emits a part of the body.
+   * Must be called for each request that the parser emits. Returns a wrapper that the caller must
+   * use in place of the request. The wrapper notifies this stage whenever the parser emits a part
+   * of the body.
    */
   HttpRequest parsed(HttpRequest request) {
     handedOn();
@@ -79,8 +82,9 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
   }
 
   /**
-   * Releases the memory reserved in the budget. After the last response, Pekko still reads for a
-   * while but discards the input.
+   * Releases the memory reserved in the budget when the last response has been sent. Pekko still
+   * reads from the connection for a while after that, but it discards the input instead of
+   * buffering it.
    */
   void parserEnded() {
     isParserGone = true;
@@ -122,7 +126,8 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
           out,
           new AbstractOutHandler() {
             @Override
-            public void onPull() { // the parser needs more input, so it still buffers these bytes
+            public void
+                onPull() { // the parser asks for more input, so it still holds the unparsed bytes
               long bytes = COPIES * unparsed.get();
               if (bytes <= MemoryBudget.FREE_BYTES || lease.resize(bytes) || isParserGone) {
                 pull(in);

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code POST /snapshot} writes a snapshot, and {@code GET /backup} streams a backup of the group.
- * Their cost grows with the state, so both need administrator access. A backup needs a majority,
- * unless it is requested with {@code ?consistency=local}.
+ * Both need administrator access, because their cost grows with the size of the state. A backup
+ * needs a majority, unless it is requested with {@code ?consistency=local}.
  */
 public final class BackupRoute {
   public static final String SNAPSHOT = "/snapshot";

@@ -13,7 +13,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** {@code GET /health}: the {@link HealthVerdict} on the whole group, with 503 if writes fail. */
+/**
+ * {@code GET /health}: returns the {@link HealthVerdict} on the whole group. The status code is 503
+ * if no write can succeed.
+ */
 public final class HealthRoute {
   private final ServedNode node;
   private final Surveyor surveyor;

@@ -23,9 +23,9 @@ import org.apache.pekko.util.ByteString;
  *
  * <ul>
  *   <li>{@code GET /members}
- *   <li>{@code POST /members}: {@code {"id":"d"}} makes a member a voter, or with {@code
- *       "votes":false} a learner; {@code {"expected":[...],"members":[...]}} replaces the whole
- *       list
+ *   <li>{@code POST /members}: {@code {"id":"d"}} makes node d a voter, or a learner if the body
+ *       also has {@code "votes":false}. {@code {"expected":[...],"members":[...]}} replaces the
+ *       whole list of members
  *   <li>{@code DELETE /members/ID}
  *   <li>{@code POST /transfer?to=ID}; without {@code to}, the leader chooses its successor
  * </ul>
@@ -46,7 +46,7 @@ public final class MembersRoute {
   private final boolean mayChange;
 
   /**
-   * @param mayChange whether changes are switched on
+   * @param mayChange whether the members may be changed over HTTP
    */
   public MembersRoute(ServedNode node, Duration timeout, boolean mayChange) {
     this.node = node;

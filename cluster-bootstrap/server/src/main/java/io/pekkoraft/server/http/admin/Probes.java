@@ -9,16 +9,16 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Readiness and liveness probes for load balancers and supervisors, which read only the status
- * code.
+ * Answers the readiness and liveness probes of load balancers and supervisors. Those callers read
+ * only the status code.
  */
 final class Probes {
   private Probes() {}
 
   /**
-   * Returns 200 if the member knows a leader and its state is recent. A full store still counts as
-   * ready: all members fill up together, so a load balancer would drop them all, and block the
-   * deletions that make room.
+   * Returns 200 if the member knows a leader and its state is recent. A member whose key-value
+   * store is full still counts as ready. All stores fill up together, so otherwise a load balancer
+   * would drop all members, and no client could delete keys to make room.
    */
   static HttpResponse ready(RaftStatus status) {
     if (status.configuration().isWitness(status.node())) {
