@@ -10,7 +10,8 @@ public interface CheckedState {
   void check();
 
   /**
-   * Returns the problem that the last check found and its remedy, or an empty string. Thread-safe.
+   * Describes the problem that the last check found, and how to fix it. Returns an empty string if
+   * there is no problem. Thread-safe.
    */
   String finding();
 }

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class EffectRunner {
   static final int MOST_AT_ONCE = 64;
 
-  /** Caps the backoff, which is counted in polls and doubles after each failure. */
+  /**
+   * Limits how often the backoff doubles. The backoff is the number of polls before a retry, and
+   * doubles after each failure.
+   */
   private static final int MAX_DOUBLINGS = 7;
 
   private enum Phase {
@@ -41,7 +44,7 @@ public final class EffectRunner {
   private Map<String, Attempt> attempts = new HashMap<>();
 
   /**
-   * @param machine starts an effect
+   * @param machine the function that starts an effect
    * @return the requests that record completed effects in the log
    */
   public List<ClientRequest> poll(

@@ -25,7 +25,9 @@ final class EffectTable {
     return waiting.isEmpty();
   }
 
-  /** Returns the entry index of the newest effect, or 0 if no effect is pending. */
+  /**
+   * Returns the index of the entry that requested the newest effect, or 0 if no effect is pending.
+   */
   long newestIndex() {
     return waiting.isEmpty() ? 0 : newestIndex;
   }

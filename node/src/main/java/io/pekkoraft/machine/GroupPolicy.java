@@ -19,8 +19,8 @@ public enum GroupPolicy {
   APPLICATION,
 
   /**
-   * The coordination group. The autopilot manages its members. It is exempt from leader spreading,
-   * because all leases depend on its leader.
+   * The coordination group. The autopilot manages its members. The group is exempt from leader
+   * spreading, because all leases depend on its leader.
    */
   COORDINATION,
 
@@ -108,15 +108,15 @@ public enum GroupPolicy {
 
   /**
    * Whether the group's users have to wait whenever its leader holds no lease. Such a group never
-   * sleeps.
+   * sleeps when idle, so that its leader keeps renewing the lease.
    */
   public boolean needsLease() {
     return this != APPLICATION;
   }
 
   /**
-   * Returns whether the group's starts and elections are paced together with other groups of its
-   * process.
+   * Returns whether the group's starts and elections are staggered with those of the other groups
+   * in its process.
    */
   public boolean takesTurns() {
     return this == APPLICATION;
@@ -132,8 +132,8 @@ public enum GroupPolicy {
 
   /**
    * Whether a follower may treat the writes that it forwarded as committed before the leader does.
-   * The lease then no longer proves that the leader's state has all confirmed writes, so no read
-   * may bypass the member and use the state directly.
+   * The leader's lease then no longer proves that its state has all confirmed writes. So every read
+   * must go through the member, and none may access the state machine directly.
    */
   public boolean commitsAtFollowers() {
     return this == PARTITION || this == PLACED_PARTITION;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyTable {
   /**
-   * The maximum heap overhead of a row, in addition to its key and result: 16 for the array's
+   * The maximum heap overhead of a row, in addition to its key and result: 16 bytes for the array's
    * header, 26 for the fields, 7 for padding, 15 in the hash table and 8 in the queue. The value
    * must not change, because it decides which commands are refused, and all members must decide
    * alike.
@@ -34,7 +34,7 @@ final class KeyTable {
 
   // Offsets in a row. The key has the format of DataOutput.writeUTF, and is followed by the result.
   private static final int END = 0;
-  private static final int INDEX = 8; // negative if the command is skipped
+  private static final int INDEX = 8; // the log index, negated if the command is skipped
   private static final int COMMAND_HASH = 16;
   private static final int KEY_LENGTH = 24;
   private static final int KEY = 26;
@@ -45,8 +45,8 @@ final class KeyTable {
   private static final int MIN_BUCKETS = 4;
 
   /**
-   * The maximum number of buckets. Beyond it, the buckets grow instead, because rehashing so many
-   * rows would stall the state machine.
+   * The maximum number of buckets. Once it is reached, each bucket holds more rows instead, because
+   * rehashing so many rows would stall the state machine.
    */
   private static final int MAX_BUCKETS = 16_384;
 
@@ -102,7 +102,7 @@ final class KeyTable {
     return byEnd.isEmpty() ? SessionTable.NEVER : field(byEnd.element(), END);
   }
 
-  /** Thread-safe. */
+  /** Returns whether the key is stored. Thread-safe. */
   boolean contains(String key) {
     return rowOf(key) != null;
   }
@@ -255,7 +255,10 @@ final class KeyTable {
     fields.putLong(field(row, COMMAND_HASH));
     fields.putLong(0); // the time to live, unused because keys are never renewed
     fields.putLong(field(row, END));
-    fields.putLong(1).putInt(1).putLong(1); // command 1 is unconfirmed, and has the only answer
+    fields
+        .putLong(1)
+        .putInt(1)
+        .putLong(1); // first unacknowledged number, answer count, command number
     fields.putLong(Math.abs(index));
     fields.putInt(index < 0 ? -1 : row.length - resultAt);
     out.write(fields.array());

@@ -2,6 +2,7 @@ package io.pekkoraft.machine;
 
 /**
  * Marks an exception that a state machine throws because of the member's own disk, and not because
- * of the command. Other members apply that command, so an operator must not be told to skip it.
+ * of the command. The other members apply that command successfully, so an operator must not be
+ * told to skip it.
  */
 public interface LocalFailure {}

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine as the {@link Applier} calls it. An implementation passes the calls on to the
- * application's code, and tells the observers.
+ * The interface through which the {@link Applier} calls the state machine. An implementation passes
+ * the calls on to the application's code, and notifies the member's observers.
  */
 public interface MachineAdapter {
 
@@ -29,7 +29,10 @@ public interface MachineAdapter {
     return 0;
   }
 
-  /** Null if equal results have equal bytes on all members. */
+  /**
+   * Returns the helper for results whose bytes differ between members, or null if equal results
+   * have equal bytes on all members.
+   */
   default @Nullable VaryingResults varyingResults() {
     return null;
   }

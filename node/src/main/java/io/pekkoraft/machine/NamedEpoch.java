@@ -6,9 +6,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The latest epoch recorded in the log, from which the ids of effects are derived. The ids cannot
- * be derived from the epoch that the member was started with, because a recovered group replays
- * entries from the previous epoch, and their effects must keep their ids.
+ * The latest epoch recorded in the log. The ids of effects are derived from this epoch. The ids
+ * cannot be derived from the epoch that the member was started with, because a recovered group
+ * replays entries from the previous epoch, and their effects must keep their ids.
  *
  * @param epoch 0 if the log has recorded no epoch
  * @param term the term of the entry that recorded the epoch

@@ -25,7 +25,7 @@ final class NumberedAnswers<A> {
     return answers.size() - first;
   }
 
-  /** Returns the number at a position, where 0 is the position of the lowest number. */
+  /** Returns the command number at a position. Position 0 has the lowest stored number. */
   long numberAt(int position) {
     return numbers[first + position];
   }

@@ -81,7 +81,8 @@ final class OwnStore {
 
   /**
    * Rolls the state back to the last commit. A store from another incarnation of the group is
-   * accepted only if that commit matches the given index and hash of the committed log.
+   * accepted only if its last commit has the given index and hash, which come from the committed
+   * part of the log.
    */
   StatePosition rollBack(long index, long hash) throws IOException {
     finishBackgroundCommit();
@@ -105,7 +106,10 @@ final class OwnStore {
     return found;
   }
 
-  /** Describes how the entry conflicts with the store's state, or returns null if it does not. */
+  /**
+   * Describes how the entry conflicts with the store's state, or returns null if there is no
+   * conflict.
+   */
   @Nullable String contradiction(LogEntry entry) {
     if (stored == null) {
       return null;
@@ -149,7 +153,8 @@ final class OwnStore {
    * Commits like {@link #commit}. If the store allows it, the slow part is passed to {@code
    * beside}, which runs it as a background task.
    *
-   * @return the message for the member, or null if the task will return it
+   * @return the message that tells the member the result of the commit, or null if the background
+   *     task will return that message
    */
   @Nullable NodeCommand beginCommit(
       long index, long hash, ProtocolState own, Consumer<Supplier<NodeCommand>> beside) {
@@ -208,7 +213,7 @@ final class OwnStore {
 
   /**
    * Returns the exception to report. If the store is damaged, the damage is reported instead of
-   * {@code thrown}, so that the operator is not told to skip a valid command.
+   * {@code thrown}. Otherwise the operator would be told to skip a command that is not at fault.
    */
   Throwable explain(Throwable thrown) {
     StateLostException lost = UserCode.isFatal(thrown) ? null : damage();

@@ -72,9 +72,9 @@ public final class ProtocolState {
 
   /**
    * Returns the log time by which the leader must append a timestamp, or {@link SessionTable#NEVER}
-   * if nothing can expire. When the leader fails, the time that has passed since its last timestamp
-   * is not counted. To limit that loss for a long timer, a timestamp is also due whenever a tenth
-   * of the timer's remaining time has passed.
+   * if nothing can expire. When the leader fails, the time since its last timestamp is never added
+   * to the log time, so timers fire later. To limit that delay for a long timer, a timestamp is
+   * also due whenever a tenth of the timer's remaining time has passed.
    */
   public long dueNanos() {
     long timer = timers.dueNanos();
@@ -92,7 +92,9 @@ public final class ProtocolState {
     return machineVersion;
   }
 
-  /** Returns the entry index of the newest effect, or 0 if no effect is pending. */
+  /**
+   * Returns the index of the entry that requested the newest effect, or 0 if no effect is pending.
+   */
   public long effectIndex() {
     return effects.newestIndex();
   }
@@ -383,7 +385,7 @@ public final class ProtocolState {
 
   /**
    * Reads the output of {@link #write}, and no bytes beyond it. The caller has already consumed the
-   * first eight bytes.
+   * magic number in the first eight bytes.
    */
   static ProtocolState read(InputStream from) throws IOException {
     DataInputStream in = new DataInputStream(from);

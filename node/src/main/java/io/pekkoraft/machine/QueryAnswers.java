@@ -53,14 +53,14 @@ final class QueryAnswers {
     }
   }
 
-  /** Returns and clears the exception that {@link #noteIfTransient} has kept. */
+  /** Returns and clears the transient store error that {@link #noteIfTransient} has remembered. */
   @Nullable Throwable takeStoreError() {
     return storeError.get() == null ? null : storeError.getAndSet(null);
   }
 
   /**
-   * Keeps the exception and returns true if it is a transient error of the store. After such an
-   * error, the store may refuse all work until it is rolled back.
+   * Returns whether the exception is a transient error of the store, and remembers it if so. After
+   * such an error, the store may refuse all work until it is rolled back.
    */
   boolean noteIfTransient(@Nullable Throwable thrown) {
     boolean isTransient = thrown instanceof LocalFailure && TransientIoException.isCauseOf(thrown);

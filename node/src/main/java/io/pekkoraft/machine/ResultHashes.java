@@ -34,13 +34,16 @@ public final class ResultHashes {
           + ". It neither leads nor answers reads: fix the state machine, and"
           + " give this member an empty data directory";
 
-  /** Grows up to {@link #KEPT}, so that a group with few entries needs little heap. */
+  /**
+   * The cumulative hashes. The array grows on demand up to {@link #KEPT} elements, so that a group
+   * with few entries needs little heap.
+   */
   private int[] hashes = new int[0];
 
   /** The hashes of individual results, indexed like {@link #hashes}. */
   private int[] singles = new int[0];
 
-  /** No results are known up to this index. */
+  /** Results are known only for the entries after this index. */
   private long base;
 
   private long newest;
@@ -127,7 +130,10 @@ public final class ResultHashes {
     return newest;
   }
 
-  /** Returns the hashes of the individual results in a range, omitting any unknown prefix. */
+  /**
+   * Returns the hashes of the individual results in a range. If the first results of the range are
+   * unknown, the list starts with the first known one.
+   */
   public List<Integer> singles(long after, long through) {
     List<Integer> run = new ArrayList<>();
     for (long index = firstKnown(after); index <= through; index++) {
@@ -140,7 +146,10 @@ public final class ResultHashes {
     return Math.max(after, Math.max(base, newest - KEPT)) + 1;
   }
 
-  /** Like {@link #compare}, for the leader's {@link #singles} at indexes above {@code after}. */
+  /**
+   * Like {@link #compare}, but compares the hashes of individual results, and only at indexes above
+   * {@code after}.
+   */
   public long compareSingles(NodeId leader, long after, long through, List<Integer> theirs) {
     long before = through - theirs.size();
     long last = Math.min(through, newest);
@@ -170,7 +179,10 @@ public final class ResultHashes {
     return isOutvoted() || (differsInThisTerm && leader.equals(differsFrom)) ? differsAt : 0;
   }
 
-  /** Begins the comparison again, because a leader may have been repaired since its last term. */
+  /**
+   * Starts the comparison with the leader afresh in a new term, because the leader's state may have
+   * been repaired since it last led.
+   */
   public void termBegins() {
     differsInThisTerm = false;
   }

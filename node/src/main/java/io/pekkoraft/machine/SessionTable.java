@@ -20,12 +20,13 @@ import org.jspecify.annotations.Nullable;
  * effect twice (thesis 6.3). The limits are constants or come from the log, because members with
  * different limits would refuse different commands.
  *
- * <p>Until a log entry sets a limit for idempotency keys, each key counts as a session with one
- * answer, as in release 0.3.0. After that, keys have a separate budget, and each key counts with
- * the size that it takes in the {@link KeyTable}.
+ * <p>Until a log entry sets a limit for idempotency keys, each key is charged to the sessions'
+ * budget like a session with one answer, as in release 0.3.0. After that, keys have a separate
+ * budget, and each key is charged the size that it takes in the {@link KeyTable}.
  *
  * <p>{@link VaryingResults} do not count towards the limits, because their sizes differ between
- * members. Each member bounds them locally, and keeps a placeholder for a result that does not fit.
+ * members. Each member limits their total size by itself, and keeps a placeholder for a result that
+ * does not fit.
  */
 public final class SessionTable {
   /** A log time that is never reached. */
@@ -34,11 +35,14 @@ public final class SessionTable {
   /** The maximum number of unacknowledged answers per session. */
   public static final int MAX_ANSWERS = 1_000;
 
-  /** The maximum size of a session's answers. A single answer may exceed it. */
+  /**
+   * The maximum total size of a session's answers. A single answer may be larger than this limit.
+   */
   public static final long MAX_SESSION_BYTES = 4L << 20;
 
   /**
-   * The limit for all sessions and their answers. It includes keys until they have their own limit.
+   * The limit for all sessions and their answers. Idempotency keys count towards it until they have
+   * their own limit.
    */
   public static final long MAX_BYTES = KeyRoom.FIRST_LIMIT_BYTES;
 
@@ -115,7 +119,7 @@ public final class SessionTable {
       new TreeSet<>(
           Comparator.<Session>comparingLong(one -> one.endNanos).thenComparingLong(one -> one.id));
 
-  /** Zero until a log entry sets the limit. */
+  /** The limit for idempotency keys, or 0 until a log entry sets one. */
   private long keyLimitBytes;
 
   /** The size of all sessions, excluding keys. */
@@ -126,7 +130,7 @@ public final class SessionTable {
 
   /**
    * Whether a request was refused for lack of space. The flag is not replicated; it only prompts
-   * the leader to enable the reserves.
+   * the leader to enable the reserves (see {@link #RESERVED_BYTES}).
    */
   private boolean hasRefused;
 
@@ -156,7 +160,10 @@ public final class SessionTable {
     return hasKeyLimit() ? keyLimitBytes : MAX_BYTES;
   }
 
-  /** Sets the limit. Existing keys stay until they expire, even if they exceed it. */
+  /**
+   * Sets the limit for idempotency keys. Existing keys stay until they expire, even if they exceed
+   * it.
+   */
   void limitKeys(long limitBytes) {
     keyLimitBytes = Math.max(1, Math.min(limitBytes, KeyRoom.HIGHEST_LIMIT_BYTES));
   }
@@ -296,13 +303,19 @@ public final class SessionTable {
     resultBytes += sign * answer.resultBytes();
   }
 
-  /** The size that decides whether a session is served. It is the same on all members. */
+  /**
+   * Returns the used bytes that count towards the limit for sessions. The value is the same on all
+   * members.
+   */
   private long counted(@Nullable VaryingResults varying) {
     long all = hasKeyLimit() ? bytes : bytes();
     return varying == null ? all : all - resultsBesideSessions();
   }
 
-  /** The size that decides whether a new key is admitted. It is the same on all members. */
+  /**
+   * Returns the used bytes that count towards the limit for keys. The value is the same on all
+   * members.
+   */
   private long countedForKeys(@Nullable VaryingResults varying) {
     if (!hasKeyLimit()) {
       return counted(varying);
@@ -366,8 +379,8 @@ public final class SessionTable {
 
   /**
    * Returns whether the answer to a command can be stored. The lowest unanswered command is
-   * admitted even if its session is full. A client acknowledges answers in order, so without that
-   * command it could never free any space.
+   * admitted even if its session is full. A client acknowledges answers in order, so it could never
+   * free any space without the answer to that command.
    */
   private boolean hasRoom(
       Session session, long number, long reserve, @Nullable VaryingResults varying) {
@@ -419,7 +432,10 @@ public final class SessionTable {
 
   // --- snapshots
 
-  /** Writes the total count and the sessions. The output of {@link #captureKeys} must follow. */
+  /**
+   * Writes the combined number of sessions and keys, and then the sessions. The output of {@link
+   * #captureKeys} must follow.
+   */
   void writeBeforeKeys(DataOutputStream out) throws IOException {
     out.writeInt(sessions.size() + keys.size());
     for (Session session : sessions.values()) {

@@ -10,7 +10,7 @@ public interface SessionUsage {
   /**
    * Called after entries were applied or a state was restored. Must not throw.
    *
-   * @param keyLimitBytes the limit on idempotency keys that is in force
+   * @param keyLimitBytes the current limit on the total size of the idempotency keys
    * @param knowsKey tests whether an idempotency key is stored; thread-safe
    */
   void sessionsUse(long bytes, long keyLimitBytes, Predicate<String> knowsKey);

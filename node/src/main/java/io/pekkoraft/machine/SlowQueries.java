@@ -6,8 +6,8 @@ import io.pekkoraft.api.DurableState;
 public interface SlowQueries extends DurableState {
 
   /**
-   * A query with an unchanging view of the state. The member closes it before any rollback or
-   * restore, but may leave it open when the member stops.
+   * A query with an unchanging view of the state. The member closes the query before any rollback
+   * or restore. A member that stops may leave the query open.
    */
   interface Captured extends AutoCloseable {
     byte[] answer();

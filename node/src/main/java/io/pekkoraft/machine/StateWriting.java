@@ -33,7 +33,7 @@ final class StateWriting {
    */
   private static final long MAX_SESSION_BYTES_IN_LIST = 192L << 20;
 
-  /** A call into the application's code for writing its state. */
+  /** One step of writing the state, which calls the application's code. */
   interface Step<T> {
     @Nullable T run() throws IOException;
   }
@@ -41,7 +41,7 @@ final class StateWriting {
   private final MachineAdapter machine;
   private final SnapshotFileAccess files;
 
-  /** True while a captured state is open. */
+  /** True while a background task writes a captured state. */
   private final AtomicBoolean isWritingInBackground = new AtomicBoolean();
 
   StateWriting(MachineAdapter machine, SnapshotFileAccess files) {
@@ -54,7 +54,8 @@ final class StateWriting {
    *
    * @param index the last applied entry
    * @param mayBeList whether a {@link FileBackedState} is asked for its files
-   * @return the message for the member, or null if the background task will return it
+   * @return the message that tells the member the result, or null if the background task will
+   *     return that message
    */
   @Nullable NodeCommand write(
       long index,

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * The timers that a state machine has started: a part of the replicated state, as {@link
- * SessionTable} is.
+ * The timers that a state machine has started. Like {@link SessionTable}, this table is part of the
+ * replicated state.
  */
 final class TimerTable {
   static final int MAX_TIMERS = 100_000;
@@ -73,7 +73,8 @@ final class TimerTable {
     if (running.size() + awaitingTimestamp.size() >= MAX_TIMERS) {
       throw new IllegalStateException("there are " + MAX_TIMERS + " timers already");
     }
-    // Use at least one nanosecond, or a timer that restarts itself would loop forever.
+    // The duration is at least one nanosecond. Otherwise a timer that restarts itself would fire in
+    // an endless loop.
     long nanos =
         after.isNegative() || after.isZero()
             ? 1

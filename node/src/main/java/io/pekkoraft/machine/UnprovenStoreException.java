@@ -52,9 +52,9 @@ public final class UnprovenStoreException extends IOException {
   }
 
   /**
-   * Returns whether the store's last entry may still be committed. That is impossible once an entry
-   * of the current term is committed, because all later entries come from the group's current
-   * incarnation.
+   * Returns whether the store's last entry may yet become committed in this group's log. That is
+   * impossible once an entry of the current term is committed: all later entries come from the
+   * group's current incarnation, whereas the store's entry comes from another.
    */
   public boolean mayBeProvenLater(NodeState state) {
     long committed = state.commitIndex();

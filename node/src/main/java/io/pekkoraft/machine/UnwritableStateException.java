@@ -3,8 +3,8 @@ package io.pekkoraft.machine;
 import java.io.IOException;
 
 /**
- * Writing a snapshot failed in the state machine's code rather than on the disk. It will probably
- * fail on all members until a command changes the state.
+ * Writing a snapshot failed in the state machine's code rather than on the disk. Snapshots will
+ * probably fail on all members until a command changes the state.
  */
 public final class UnwritableStateException extends IOException {
   private static final long serialVersionUID = 1;

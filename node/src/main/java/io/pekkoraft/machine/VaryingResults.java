@@ -9,8 +9,8 @@ package io.pekkoraft.machine;
 public interface VaryingResults {
 
   /**
-   * Returns a digest that is equal for equal results. An entry without a command has an empty
-   * result.
+   * Returns a digest that is the same for all encodings of one result. For a log entry without a
+   * command, {@code result} is empty.
    */
   long digestOf(byte[] result);
 

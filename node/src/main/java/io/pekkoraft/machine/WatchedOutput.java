@@ -8,7 +8,10 @@ import java.io.OutputStream;
 final class WatchedOutput extends OutputStream {
   private final OutputStream file;
 
-  /** True during each call to the file. It stays true once such a call has thrown. */
+  /**
+   * True during each call to the file's stream. It stays true once such a call has thrown, which
+   * shows that the file caused the failure.
+   */
   private boolean isInFile;
 
   private WatchedOutput(OutputStream file) {

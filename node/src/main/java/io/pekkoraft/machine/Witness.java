@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The empty state machine and snapshot files of a witness. With them, a witness compacts its log
- * like any other member, but its snapshots consist only of a descriptor and have no file.
+ * The state machine and the snapshot storage of a witness, both of which do nothing. They let a
+ * witness compact its log like any other member. Its snapshots consist only of a descriptor and
+ * have no file.
  */
 public class Witness implements MachineAdapter, SnapshotFileAccess {
   private static final byte[] NOTHING = {};

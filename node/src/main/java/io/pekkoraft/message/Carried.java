@@ -19,7 +19,9 @@ public interface Carried extends DeadLetterSuppression {
     return false;
   }
 
-  /** Returns an upper bound on the size of the commands, results or snapshot data it carries. */
+  /**
+   * Returns an upper bound on the size of the commands, results or snapshot data in the message.
+   */
   default long carriedBytes() {
     return 0;
   }

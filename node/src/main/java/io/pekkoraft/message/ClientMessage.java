@@ -38,7 +38,7 @@ public sealed interface ClientMessage extends Carried {
       this(id, kind, command, consistency, timeoutNanos, "");
     }
 
-    /** Returns the maximum size of this request in a message. */
+    /** Returns an upper bound on the bytes that this request takes in a message. */
     public int carriedBytes() {
       return 2 * PeerMessage.NUMBERS_BYTES + command.length() + trace.length();
     }
@@ -47,11 +47,12 @@ public sealed interface ClientMessage extends Carried {
   /**
    * A batch of requests from the client. Each gets its own answer in an {@link Outcomes} message.
    *
-   * @param epoch the only epoch that may serve the requests, or 0 if the client knows none
+   * @param epoch the epoch that the group must have to serve the requests, or 0 if the client knows
+   *     no epoch
    */
   record Requests(String group, List<Request> all, long epoch) implements ClientMessage {
 
-    /** Creates a batch that any epoch may serve. */
+    /** Creates a batch that the group may serve in any epoch. */
     public Requests(String group, List<Request> all) {
       this(group, all, 0);
     }
@@ -117,7 +118,8 @@ public sealed interface ClientMessage extends Carried {
    * @param members the Artery addresses of all members except witnesses; may be stale if the term
    *     is 0
    * @param unknown the ids from the {@link Look} that are not pending at this member
-   * @param epoch the group's epoch, or 0 if there is no member or its release reports no epochs
+   * @param epoch the group's epoch, or 0 if the process has no member, or runs a release that does
+   *     not report epochs
    */
   record View(
       long term,

@@ -97,7 +97,7 @@ public interface ClientRequest {
     return kind() == LogEntry.Kind.CONFIGURATION ? new AdaptedRequest.OfMembership(this) : null;
   }
 
-  /** Returns true once the request is complete, so that nobody is waiting for it. */
+  /** Returns true once the request is complete, which means that its caller no longer waits. */
   boolean isDone();
 
   /**

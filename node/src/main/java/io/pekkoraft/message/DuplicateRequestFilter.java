@@ -18,7 +18,9 @@ public final class DuplicateRequestFilter {
   /** The size of the window: how far a request id may lag behind the highest one seen. */
   static final int WINDOW = 16 * Bundles.MOST;
 
-  /** The default number of senders to remember, which is more than a usual group has. */
+  /**
+   * The default number of senders to remember. It exceeds the number of members in a typical group.
+   */
   private static final int SENDERS = 64;
 
   private record Sender(Object peer, long bootId) {}

@@ -13,9 +13,9 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public enum Feature {
-  /** {@link PeerMessage.Heartbeat#results}. */
+  /** Heartbeats carry hashes of command results in {@link PeerMessage.Heartbeat#results}. */
   RESULTS(0),
-  /** {@link PeerMessage.AboutSnapshots}. */
+  /** The messages by which a follower fetches a snapshot: {@link PeerMessage.AboutSnapshots}. */
   FETCHED_SNAPSHOTS(1),
 
   /**
@@ -27,10 +27,13 @@ public enum Feature {
   /** A snapshot that is a {@link io.pekkoraft.persistence.snapshot.FileList}. */
   FILE_LISTS(3),
 
-  /** {@link PeerMessage.AboutSleep}. */
+  /** The messages by which an idle group stops its heartbeats: {@link PeerMessage.AboutSleep}. */
   SLEEP(4),
 
-  /** {@link PeerMessage.Heartbeat#results} holds individual hashes instead of chained ones. */
+  /**
+   * {@link PeerMessage.Heartbeat#results} holds a separate hash of each command's result, instead
+   * of cumulative hashes that also cover earlier results.
+   */
   SINGLE_RESULTS(5),
 
   /**
@@ -39,10 +42,13 @@ public enum Feature {
    */
   KEY_LIMIT(6),
 
-  /** {@link FlushNotice}. */
+  /** The message {@link FlushNotice}, which lets a follower commit entries before the leader. */
   FOLLOWER_COMMIT(7),
 
-  /** {@link Outvoted}. */
+  /**
+   * The message {@link Outvoted}, which tells a follower that the results of its state machine
+   * differ from the majority's.
+   */
   OUTVOTING(8);
 
   /** The bits of all features of this version, in the form of {@link Header#features}. */
@@ -64,7 +70,7 @@ public enum Feature {
     return features & ~(1L << number);
   }
 
-  /** Returns the name that is used in the configuration. */
+  /** Returns the name by which the settings refer to this feature. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

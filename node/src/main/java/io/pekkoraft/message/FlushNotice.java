@@ -18,7 +18,10 @@ public record FlushNotice(long term, long index) implements PeerMessage.AboutSle
     return visitor.onFlushNotice(this);
   }
 
-  /** Returns true, because the message is valid only for the boot id that it is addressed to. */
+  /**
+   * Returns true, so that the message is treated like an answer: the receiver accepts it only if it
+   * is addressed to the receiver's current boot id.
+   */
   @Override
   public boolean answers() {
     return true;

@@ -6,8 +6,8 @@ import io.pekkoraft.log.LogEntry;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A command that a member proposes itself. The member ignores the outcome, and proposes the command
- * again if it is still needed.
+ * A command that a member proposes on its own initiative. The member ignores the outcome, and
+ * proposes the command again if it is still needed.
  */
 @InternalApi
 public final class InternalRequest implements CommandRequest {

@@ -4,7 +4,7 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.layout.WantedMembers;
 import org.apache.pekko.annotation.InternalApi;
 
-/** A request to change the members. The leader may need several entries of the log for it. */
+/** A request to change the members. The leader may need several log entries to carry it out. */
 @InternalApi
 public non-sealed interface MembershipRequest extends RaftRequest {
 
@@ -13,7 +13,10 @@ public non-sealed interface MembershipRequest extends RaftRequest {
     return this;
   }
 
-  /** Returns the expected current members and the requested new ones. */
+  /**
+   * Returns the members that the caller expects the group to have now, and the members that it
+   * wants.
+   */
   WantedMembers members();
 
   /** Completes the request, unless it is already complete. Thread-safe and non-blocking. */

@@ -153,8 +153,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * A message names a member as its sender, but has arrived from an address other than that
-   * member's known address. The message itself was dropped.
+   * Reports that a message was dropped because it names a member as its sender, but arrived from an
+   * address other than that member's known address.
    *
    * @param header the header of that message
    * @param back sends an envelope to the process that sent the message
@@ -170,7 +170,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * Requests a leadership transfer (thesis 3.10). Only the leader carries it out, and it replies
    * when the transfer has ended.
    *
-   * @param to a voter, or null for the most suitable one
+   * @param to the voter that should take over, or null to let the leader choose the most suitable
+   *     one
    * @param deadlineNanos the time on the member's clock after which the caller no longer waits
    * @param replyTo called at most once, in the member's actor. It must not block
    */
@@ -251,7 +252,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       return visitor.onProposals(this);
     }
 
-    /** Returns a text with the number of requests, if they have been fetched. */
+    /** Returns a description, which includes the number of requests once they have been fetched. */
     @Override
     public String toString() {
       return "Proposals[" + (drawn == null ? "not drawn yet" : drawn.size()) + "]";
@@ -281,9 +282,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param effectIndex the index of the latest entry with a pending effect, or 0 if there is none
    * @param version the version of the state machine that is active at {@code index}
    * @param results one result hash for each of the latest entries; empty after a restore
-   * @param heldIndex the last index in the state machine's own store if that is greater than {@code
-   *     index}, and otherwise 0. That entry is committed, even if this member's commit index is
-   *     lower
+   * @param heldIndex the last index in the state machine's own store if the store is ahead of
+   *     {@code index}, and otherwise 0. The entry at {@code heldIndex} is committed, even if this
+   *     member's commit index is lower
    * @param heldHash the chain hash of the entry at {@code heldIndex}
    * @param epoch the latest epoch that is recorded in the log, or 0 if there is none
    * @param needsEpoch whether the state needs the current epoch to be recorded in the log
@@ -325,7 +326,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
           false);
     }
 
-    /** Creates the message for a state without an epoch whose store is not ahead. */
+    /**
+     * Creates the message for a state that has no epoch, and whose store is not ahead of {@code
+     * index}.
+     */
     public Applied(
         long index,
         long logTimeNanos,
@@ -413,8 +417,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   /**
    * A received part of a snapshot was written.
    *
-   * @param snapshot the snapshot as its sender describes it. When {@code complete} is true, it has
-   *     the name of the local file
+   * @param snapshot the snapshot as its sender describes it. When {@code complete} is true, the
+   *     descriptor names the local file instead of the sender's
    * @param nextOffset the number of bytes that are stored so far
    * @param complete true if all bytes are stored, verified and durable
    */
@@ -434,7 +438,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *     of its own
    * @param unreadable a snapshot from an earlier request whose file turned out to be damaged or
    *     missing, or null
-   * @param patienceNanos how long the writing may be throttled in favour of client requests
+   * @param patienceNanos how long the writing of the snapshot may be throttled in favour of client
+   *     requests
    * @param taken receives the snapshot when it is durable
    * @param refused receives the reason why there is no snapshot
    */
@@ -452,12 +457,13 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Requests a snapshot that also includes a given entry.
+   * Requests a snapshot like {@link TakeSnapshot}, but the snapshot must also include a given
+   * entry.
    *
    * @param leastIndex the index of that entry, which may not be applied yet
-   * @param releasesOlder whether the member stops keeping older snapshots for backups and transfers
-   *     that have finished. If so, the reply waits for any older snapshot that is still being
-   *     written
+   * @param releasesOlder whether the member releases the older snapshots that it still keeps for
+   *     finished backups and transfers. If so, the reply waits for any older snapshot that is still
+   *     being written
    * @param unwantedIndex entries up to this one are no longer kept for slow followers; 0 for none
    * @param begun receives the snapshot's last index as soon as that index is fixed. It may be
    *     called more than once, and must not block
@@ -479,8 +485,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   /**
    * The reply to {@link Explain}.
    *
-   * @param awaited a description of what each request is waiting for. It is empty if the member has
-   *     not taken the request from the queue yet, or has already passed it to the state machine
+   * @param awaited a description of what each request is waiting for. A description is empty if the
+   *     member has not taken the request from the queue yet, or has already passed it to the state
+   *     machine
    */
   record Explained(RaftStatus status, List<String> awaited, List<Explanation.Queue> queues) {}
 

@@ -13,9 +13,9 @@ import org.apache.pekko.annotation.InternalApi;
  * {@link PeerMessage.Answered}, {@link ClientRequest#complete} and the observers are released APIs
  * that accept only that type.
  *
- * <p>The wire format has no field for the kind of a membership refusal, so the kind is the first
- * word of the reason. Only this class parses that word. Members of earlier releases use the same
- * encoding, so it must not change.
+ * <p>The wire format has no field for the kind of a membership refusal, so the kind is sent as the
+ * first word of the refusal's reason text. Only this class parses that word. Members of earlier
+ * releases use the same encoding, so it must not change.
  */
 @InternalApi
 public final class OutcomeEncoding {
@@ -56,8 +56,8 @@ public final class OutcomeEncoding {
   }
 
   /**
-   * Decodes the result of a membership change. A refusal that any request can get, such as {@code
-   * NoLeader}, becomes {@link Refusal#NOT_ASKED}.
+   * Decodes the result of a membership change. A refusal that is not specific to membership
+   * changes, such as {@code NoLeader}, becomes {@link Refusal#NOT_ASKED}.
    */
   public static MembershipOutcome decodeMembership(Outcome outcome) {
     if (outcome instanceof Outcome.Committed done) {

@@ -5,14 +5,14 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The leader's verdict on a follower whose state machine has produced a different result from the
- * leader's. It says whether a majority of the voters contradicts that follower. The type implements
- * {@code AboutSleep} only because the released sealed interface {@link PeerMessage} cannot get new
- * direct subtypes.
+ * The leader's reply to a follower whose state machine has produced a different result from the
+ * leader's. It says whether the follower is <i>outvoted</i>, which means that a majority of the
+ * voters agrees on the leader's result. The type implements {@code AboutSleep} only because the
+ * released sealed interface {@link PeerMessage} cannot get new direct subtypes.
  *
  * @param index the entry at which the follower has reported the difference
- * @param majority the voters that agree with each other. An empty list means that no majority
- *     agrees with the leader, so the follower no longer counts as outvoted
+ * @param majority the voters that agree on the leader's result. An empty list means that no
+ *     majority agrees with the leader, so the follower no longer counts as outvoted
  */
 @InternalApi
 public record Outvoted(long term, long index, List<NodeId> majority)
@@ -26,7 +26,10 @@ public record Outvoted(long term, long index, List<NodeId> majority)
     return visitor.onOutvoted(this);
   }
 
-  /** Returns true, because the verdict is valid only for the boot id that it is addressed to. */
+  /**
+   * Returns true, so that the message is treated like an answer: the receiver accepts it only if it
+   * is addressed to the receiver's current boot id.
+   */
   @Override
   public boolean answers() {
     return true;

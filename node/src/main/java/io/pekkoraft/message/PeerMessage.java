@@ -46,8 +46,9 @@ public sealed interface PeerMessage extends Carried {
   /**
    * Returns true if the receiver accepts the message only from a member. That applies to replies,
    * forwarded commands, messages that tell the receiver to act, and everything that a leader sends.
-   * A vote request is instead judged by term, log and leader stickiness. If the receiver may not
-   * know yet that the sender is a member, the sender first sends an {@link Introduction}.
+   * A vote request may come from a non-member, and is judged only by term, log and leader
+   * stickiness. If the receiver may not know yet that the sender is a member, the sender first
+   * sends an {@link Introduction}.
    */
   default boolean isOfMembersOnly() {
     return true;
@@ -189,8 +190,8 @@ public sealed interface PeerMessage extends Carried {
    * @param transferId the leadership transfer that is in progress, or {@link #NO_TRANSFER}
    * @param electionTimeoutNanos the leader's election timeout. No lease that depends on this leader
    *     lasts longer
-   * @param placed the log indexes at which the slice holds requests that the receiver has forwarded
-   *     since its last start
+   * @param placed the log index and the id of each request in the slice that the receiver has
+   *     forwarded to the leader since the receiver last started
    */
   record AppendEntries(
       long term,
@@ -245,7 +246,7 @@ public sealed interface PeerMessage extends Carried {
    * @param conflictTerm on refusal, the term at {@code index}, so that the leader needs only one
    *     probe per term; 0 if there is none
    * @param holdOffNanos how long after this contact the follower refuses other candidates, or 0 if
-   *     it promises nothing
+   *     it makes no such promise
    */
   record AppendReply(
       long term,
@@ -288,7 +289,8 @@ public sealed interface PeerMessage extends Carried {
    * Tells a follower that the leader is alive. A heartbeat neither promises nor requests anything
    * durable, so it never waits for a disk on either side.
    *
-   * @param commitIndex the commit index if that entry is of the present term, and otherwise 0
+   * @param commitIndex the leader's commit index if the entry at that index is from the current
+   *     term, and otherwise 0
    * @param sentNanos the send time on the leader's clock
    * @param transferId the leadership transfer that is in progress, or {@link #NO_TRANSFER}
    * @param electionTimeoutNanos the leader's election timeout. No lease that depends on this leader
@@ -296,15 +298,15 @@ public sealed interface PeerMessage extends Carried {
    * @param provenNanos a time on the receiver's clock, or {@link #NOTHING_PROVEN}. Every write that
    *     was confirmed by that time is in the log up to {@code commitIndex}
    * @param resultsThrough the last entry that {@code results} covers, or 0 if it is empty
-   * @param results a hash of the leader's result for each entry. It is sent to a follower whose
-   *     results differ. With {@link Feature#SINGLE_RESULTS}, it is also sent shortly after either
-   *     member has restored a snapshot, because the two members cannot compare their cumulative
-   *     hashes then
+   * @param results a hash of the leader's result for each entry. The list is sent to a follower
+   *     whose results differ. With {@link Feature#SINGLE_RESULTS}, it is also sent shortly after
+   *     either member has restored a snapshot. That member lacks the earlier results, so the usual
+   *     check by one cumulative hash is not possible
    * @param durableIndex the last index on the leader's disk. Followers remember it, so that they
    *     notice if the leader later restarts on an older copy of its disk
    * @param sharedIndex the index up to which all members have the committed log. Later entries are
-   *     kept for members that are absent. It is 0 if it is unknown, or if the state is so small
-   *     that an absent member can catch up from a snapshot instead
+   *     kept for members that are absent. The value is 0 if that index is unknown, or if the state
+   *     is so small that an absent member can catch up from a snapshot instead
    */
   record Heartbeat(
       long term,
@@ -402,7 +404,7 @@ public sealed interface PeerMessage extends Carried {
    *     whether durable or not. From this hint the leader can tell that an append was lost, or that
    *     a restarted follower no longer knows how far the logs match
    * @param holdOffNanos how long after this contact the follower refuses other candidates, or 0 if
-   *     it promises nothing
+   *     it makes no such promise
    * @param appliedIndex the last entry that the follower has applied
    * @param awaitsStateAt the minimum index of the snapshot that the follower's state machine needs,
    *     or 0 if it needs none
@@ -430,7 +432,9 @@ public sealed interface PeerMessage extends Carried {
       long differsAt)
       implements PeerMessage {
 
-    /** Creates the reply of a follower that promises nothing and has applied nothing. */
+    /**
+     * Creates the reply of a follower that promises no leader stickiness and has applied nothing.
+     */
     public HeartbeatReply(long term, long sentNanos, long matchIndex, long lastIndex) {
       this(term, sentNanos, matchIndex, lastIndex, 0, 0, 0, 0, 0, 1, 0, 0);
     }
@@ -565,8 +569,8 @@ public sealed interface PeerMessage extends Carried {
    * Tells the receiver to start an election at once, as part of a leadership transfer (thesis
    * 3.10).
    *
-   * @param transferId the transfer, which the leader's latest message must also name. It is never
-   *     {@link #NO_TRANSFER}
+   * @param transferId the id of the transfer. The leader's latest heartbeat or append must have
+   *     carried the same id. It is never {@link #NO_TRANSFER}
    * @param last the end of the leader's log, which must also be the end of the receiver's log
    * @param leasesNanos how much longer the leases that depend on this leader or an earlier one may
    *     last
@@ -597,7 +601,7 @@ public sealed interface PeerMessage extends Carried {
    * @param round the number of the request, which is unique for the sender's boot id. The request
    *     covers the reads that were pending when it was first sent
    * @param byLease whether the leader's lease is sufficient proof that it is still the leader
-   * @param trace the {@link RequestTrace#context} of the first read that has one
+   * @param trace the {@link RequestTrace#context} of the first traced read
    */
   record ReadIndexRequest(long term, long round, boolean byLease, String trace)
       implements PeerMessage {
@@ -711,7 +715,7 @@ public sealed interface PeerMessage extends Carried {
       this(requestId, command, kind, "");
     }
 
-    /** Returns the maximum size of this request in a message. */
+    /** Returns an upper bound on the bytes that this request takes in a message. */
     public int carriedBytes() {
       return NUMBERS_BYTES + command.length() + trace.length();
     }
@@ -783,8 +787,8 @@ public sealed interface PeerMessage extends Carried {
   /** The outcome of the {@link Forwarded} request with this id. */
   record Answered(long requestId, Outcome outcome) {
     /**
-     * Returns the maximum size of this outcome in a message. The text of a failure counts with
-     * three bytes for each character.
+     * Returns an upper bound on the bytes that this outcome takes in a message. Each character of a
+     * failure's text counts as three bytes.
      */
     public int carriedBytes() {
       return NUMBERS_BYTES
@@ -911,12 +915,12 @@ public sealed interface PeerMessage extends Carried {
    * need to do anything. The message does not change any term.
    *
    * @param term the sender's term, for information only
-   * @param promised the latest term in which the receiver voted, acknowledged entries or was the
-   *     leader, and the end of its log at that time; {@link LogPosition#ZERO} if the sender has
-   *     heard nothing from it
+   * @param promised the latest term in which the restarted member voted, acknowledged entries or
+   *     was the leader, and the end of its log at that time; {@link LogPosition#ZERO} if the sender
+   *     has heard nothing from that member
    * @param committed the latest entry that the sender knows to be committed
-   * @param knownStart the receiver's latest start number that the sender knows, or 0 if it knows
-   *     none. Each member numbers its starts, and stores the number on its disk
+   * @param knownStart the latest start number of the restarted member that the sender knows, or 0
+   *     if the sender knows none. Each member numbers its starts, and stores the number on its disk
    * @param ownStart the sender's own start number, if that number is already on its disk
    */
   record Acknowledged(
@@ -943,8 +947,8 @@ public sealed interface PeerMessage extends Carried {
    */
   sealed interface AboutNamesakes extends PeerMessage {
     /**
-     * The maximum number of boot ids in a message. No member restarts that often within a few
-     * seconds.
+     * The maximum number of boot ids in a message. A message lists only the boot ids of the last
+     * few seconds, and no member restarts that often in so short a time.
      */
     int MAX_LIVES = 8;
 
@@ -961,8 +965,9 @@ public sealed interface PeerMessage extends Carried {
 
   /**
    * Lists the boot ids under which the sender has recently heard from {@code member}. If there are
-   * several, every receiver forwards the list to that member, because different receivers may reach
-   * different processes under that node id.
+   * several, every receiver forwards the list to that member. Different receivers may reach
+   * different processes under that node id, so forwarding helps the list to reach each of those
+   * processes.
    *
    * @param term the sender's term, for information only
    * @param lives at most {@link #MAX_LIVES} boot ids
@@ -986,8 +991,8 @@ public sealed interface PeerMessage extends Carried {
 
   /**
    * Confirms that the sender is still running after it has learned of other boot ids with its node
-   * id. If two processes each confirm this about the other, they have run at the same time, however
-   * long the two messages were delayed.
+   * id. If each of two processes sends this message with the other's boot id, they have run at the
+   * same time, however long the two messages were delayed.
    *
    * @param term the sender's term, for information only
    * @param others the boot ids of the other processes that the sender knew of when it sent this

@@ -20,17 +20,20 @@ public enum Refusal {
   OVERLOADED,
   /** The request timed out before it could take effect. */
   TIMED_OUT,
-  /** The answer is missing. This is the only cause after which a command may have taken effect. */
+  /**
+   * No answer arrived. This is the only cause that leaves open whether a command has taken effect.
+   */
   UNANSWERED,
   MEMBER_FAILED,
   /** The member was stopped, or is stopping. */
   MEMBER_STOPPED,
-  /** The member was removed from its group, and so hears no leader. */
+  /** The member was removed from its group, and so no longer hears from a leader. */
   MEMBER_REMOVED,
   /** The session has ended. The command can be retried in another session. */
   SESSION_ENDED,
   /**
-   * The request belongs to a different epoch than the one that its client now knows for the group.
+   * The request is bound to one epoch, but its client has since learned that the group is in
+   * another.
    */
   OTHER_EPOCH,
   /** The client or handle was closed. */

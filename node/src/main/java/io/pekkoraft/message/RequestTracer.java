@@ -20,7 +20,7 @@ public interface RequestTracer {
     READ,
     /** The leader's work to append and apply a forwarded command. */
     COMMIT,
-    /** The leader's work to confirm a read index for another member. */
+    /** The leader's work to confirm its leadership for a read at another member. */
     CONFIRM
   }
 

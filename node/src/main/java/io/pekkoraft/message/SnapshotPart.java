@@ -33,7 +33,8 @@ public record SnapshotPart(
   /**
    * Returns the reply of a member that is still writing the snapshot.
    *
-   * @param progress a number that grows as the writing advances, if the sender can measure that
+   * @param progress a number that grows as the writing advances, if the sender can measure its
+   *     progress
    */
   public static SnapshotPart writing(long term, SnapshotDescriptor snapshot, long progress) {
     return new SnapshotPart(term, snapshot.withoutState(), progress, NO_BYTES);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * and the log entries after it.
  *
  * @param index the index that the snapshot must cover
- * @param snapshot the descriptor that the asked member has sent for its snapshot, or null for any
+ * @param snapshot the snapshot that the receiver has described in an earlier reply, or null for any
  *     suitable snapshot
  * @param offset the offset of the requested part
  * @param maxBytes the maximum size of the part, or 0 if the sender fetches the snapshot from a

@@ -12,8 +12,8 @@ public enum VoteVerdict {
   /**
    * Refused because of leader stickiness: the voter heard from a leader, or started, less than an
    * election timeout ago (thesis 4.2.3 and 9.6). After a restart, a voter asks the other members
-   * what it had acknowledged, to find out whether its disk is an old copy. It also gives this
-   * verdict until the candidate has answered that question.
+   * what it had acknowledged, to find out whether its disk is an old copy. A restarted voter also
+   * gives this verdict to a candidate that has not answered that question yet.
    */
   HOLD_OFF(1),
   /** Refused because the requested term is over (Raft 5.1). */

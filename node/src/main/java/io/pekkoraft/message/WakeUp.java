@@ -3,8 +3,8 @@ package io.pekkoraft.message;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Says that the sender is awake, so the receiver has to wake too. Any message wakes a member; this
- * one has no other effect.
+ * Wakes the receiver from sleep, in which an idle group exchanges no heartbeats. Any message wakes
+ * a member; this one has no other effect.
  *
  * @param term the sender's term, for information only
  */

@@ -89,8 +89,8 @@ public final class NodeObservers extends Setup {
   }
 
   /**
-   * Marks a group that may start before the application can add an observer. {@link #add} then also
-   * adds observers to this group's member if it is already running.
+   * Marks a group that may start before the application can add an observer. For such a group,
+   * {@link #add} also adds its observers to a member that is already running.
    */
   @InternalApi
   public static void startsEarly(ActorSystem<?> system, String group) {

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Descriptions of a member's recent decisions, used to explain its state. A repeated decision is
- * stored once with a count, so that it does not evict all others. Thread-safe.
+ * stored once with a count, so that it does not evict all other decisions. Thread-safe.
  */
 public final class DecisionHistory {
   private static final int MAX_ENTRIES = 100;

@@ -10,16 +10,16 @@ package io.pekkoraft.observe;
 public final class FlightBudget {
   private static final int FULL_RECORDS = 4;
 
-  /** The minimum size, which is enough to show the last election. */
+  /** The minimum number of lines in a buffer, which is enough to show the last election. */
   private static final int FEWEST_LINES = 16;
 
   private int members;
   private volatile int halvings;
 
   /**
-   * Counts a member.
+   * Adds a member to those that share the budget.
    *
-   * @return an action to run once, when the member has stopped
+   * @return an action that removes the member again. Run it once, when the member has stopped
    */
   public Runnable add() {
     count(1);

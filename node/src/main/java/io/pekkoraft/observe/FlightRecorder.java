@@ -28,8 +28,8 @@ public final class FlightRecorder {
   private static final Way[] WAYS = {Way.SENT, Way.HEARD, Way.REFUSED};
 
   /**
-   * The maximum number of peers. Any further peer is recorded under the name of the last peer that
-   * fitted.
+   * The maximum number of peers whose names are stored. Messages of any further peer are recorded
+   * under the last stored name.
    */
   private static final int PEERS = 256;
 
@@ -49,7 +49,10 @@ public final class FlightRecorder {
     private int size;
     private int next;
 
-    /** Returns the array offset for the next message, after resizing to at most {@code limit}. */
+    /**
+     * Returns the array offset for the next message. First resizes the buffer if necessary, to at
+     * most {@code limit} messages.
+     */
     int next(int limit) {
       if (room > limit || (size == room && room < limit)) {
         resize(Math.min(limit, 2 * room));

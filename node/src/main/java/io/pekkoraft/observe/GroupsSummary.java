@@ -20,11 +20,13 @@ public record GroupsSummary(List<Row> groups) {
 
   /** The health of a group, from worst to best. */
   public enum Condition {
-    /** The member has failed, has stopped applying, or cannot be asked. */
+    /** The member has failed, has stopped applying commands, or cannot be asked for its status. */
     STOPPED,
     /** The member knows no leader. */
     LEADERLESS,
-    /** The member lags or reports a problem, or it leads and another member does not answer. */
+    /**
+     * The member lags, reports a problem, or is a leader that gets no answer from another member.
+     */
     DEGRADED,
     HEALTHY;
 

@@ -70,7 +70,8 @@ public final class LoggingObserver implements NodeObserver {
     recorder.becomes(to, term);
     report(Level.INFO, from + " -> " + to + " in term " + term + ": " + reason);
     // A restore or recovery runs while the node is stopped, so it cannot be logged here when it
-    // happens. It is recognized later, by the number of the first term that follows it.
+    // happens. Both set the term to a multiple of TERMS, so the term of the first election
+    // afterwards reveals that one has happened.
     if (to == RaftStatus.Role.LEADER && term > 1 && term % GroupIdentity.TERMS == 1) {
       report(Level.INFO, "leads the group for the first time since it was restored or recovered");
     }
