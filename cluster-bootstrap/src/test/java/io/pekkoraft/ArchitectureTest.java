@@ -115,7 +115,7 @@ final class ArchitectureTest {
           "host",
           "spread",
           "node",
-          "api", // its public types are exempt, so this orders only their helpers
+          "api", // public API types are exempt, so this layer holds only their helpers
           "client",
           "observe",
           "transport",

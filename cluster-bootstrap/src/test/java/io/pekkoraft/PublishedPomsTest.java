@@ -140,18 +140,22 @@ class PublishedPomsTest {
   }
 
   /**
-   * A new library burdens all users of the released artifact. RocksDB, for example, would add 92 MB
-   * to their projects and to the server's archive.
+   * The released artifact is {@code pekko-raft-cluster-bootstrap}, and a new dependency burdens all
+   * its users. RocksDB, for example, would add 92 MB to their projects and to the server's archive.
    */
   @Test
-  void the_released_artifact_brings_all_our_classes_and_no_new_library() throws Exception {
+  void the_released_artifact_depends_on_all_our_modules_and_on_no_new_library() throws Exception {
     assertThat(brought("pekko-raft-cluster-bootstrap"))
         .contains("pekko-raft-core", "pekko-raft-journal-plugin", "pekko-raft-server-app")
         .contains("picocli", "jackson-core")
         .noneMatch(name -> name.matches(".*(http|rocksdb|logback|micrometer|testkit).*"));
   }
 
-  /** If several dependency paths lead to a jar, Maven applies the exclusions of the first path. */
+  /**
+   * If several dependency paths lead to a jar, Maven applies the exclusions of the first path. A
+   * project that lists the released artifact before a starter would therefore lose the excluded
+   * libraries, unless the starter depends on them directly.
+   */
   @ParameterizedTest
   @CsvSource({"server, server-app", "journal, journal-plugin"})
   void a_starter_itself_names_the_libraries_that_the_released_artifact_excludes(
@@ -166,7 +170,7 @@ class PublishedPomsTest {
 
   /** If both "x" and "x_3" are resolved, sbt stops with "Conflicting cross-version suffixes". */
   @Test
-  void no_pom_for_scala_has_the_name_of_a_jar() throws Exception {
+  void no_scala_starter_is_named_like_a_jar_module_plus_a_scala_suffix() throws Exception {
     assertThat(select(POMS, "/project/modules/module[contains(., '_')]"))
         .isNotEmpty()
         .map(name -> "pekko-raft-" + name.substring(0, name.indexOf('_')))

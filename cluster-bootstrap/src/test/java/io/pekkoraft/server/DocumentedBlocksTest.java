@@ -82,8 +82,8 @@ class DocumentedBlocksTest {
   }
 
   /**
-   * {@code DocumentedExamplesTest} compares a block with the source file that it names, so a block
-   * that names none would go unchecked.
+   * {@code DocumentedExamplesTest} compares each code block with the source file that the block
+   * names, so a block that names no source would go unchecked.
    */
   @Test
   void every_block_of_java_names_its_source() throws IOException {

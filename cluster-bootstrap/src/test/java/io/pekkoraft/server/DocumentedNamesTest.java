@@ -67,7 +67,7 @@ class DocumentedNamesTest {
         .extracting(Map.Entry::getKey)
         .isNotEmpty()
         .allMatch(key -> PACKAGED.hasPathOrNull(key) || OPEN.matcher(key).matches());
-    Config withoutFiles = given.withoutPath("pekko-raft.node.http"); // see ManualIT
+    Config withoutFiles = given.withoutPath("pekko-raft.node.http"); // its files do not exist
     assertThat(ConfigurationLoader.load(withoutFiles.withFallback(NODE)).self()).isNotNull();
   }
 

@@ -40,7 +40,7 @@ class KubernetesFileTest {
   }
 
   @Test
-  void a_node_knows_all_variables_that_it_is_given() throws IOException {
+  void a_node_recognizes_every_environment_variable_in_the_manifest() throws IOException {
     Map<String, String> variables = variables(FILES.resolve("kubernetes.yaml"), "raft-2");
     assertThat(variables).hasSizeGreaterThan(6);
     Config node = Environment.read(variables).getConfig("pekko-raft.node");

@@ -197,7 +197,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void a_process_that_has_just_handed_its_leaderships_over_gets_no_others() {
+  void a_process_that_has_just_handed_its_leaderships_over_gets_no_new_ones_for_a_while() {
     start(ON);
     awaitCounts(2, 2, 2);
     cluster.elapse(LONG_ENOUGH);
@@ -236,7 +236,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void partitions_are_balanced_separately_and_the_coordination_leader_stays() {
+  void journal_partitions_are_balanced_apart_from_other_groups_and_the_coordination_leader_stays() {
     start(
         ON
             + """

@@ -98,7 +98,7 @@ class WaitingForTurnsTest {
   }
 
   @Test
-  void a_restart_with_join_enabled_is_rate_limited_if_the_group_has_several_founders() {
+  void a_restarted_member_with_join_enabled_queues_to_start_if_its_group_has_several_founders() {
     try (ApplicationCluster cluster =
         kit(system -> {}).config("pekko-raft.node.join = true").start()) {
       cluster.names().forEach(process -> start(cluster, process, group("g")));
@@ -170,7 +170,7 @@ class WaitingForTurnsTest {
    * groups do by default.
    */
   @Test
-  void a_learner_of_many_groups_joins_another_group_at_once() {
+  void a_process_that_is_a_learner_in_many_groups_joins_another_group_at_once() {
     try (ApplicationCluster cluster =
         kit(system -> {})
             .processes(2)

@@ -103,7 +103,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void health_prefers_the_health_report_of_the_leader() {
+  void health_shows_the_leaders_own_health_report_if_there_is_one() {
     nodes.on(
         "a GET /health",
         "503 {'level':'failing','writable':false,'headline':'Full','detail':'Delete.','problems':[{'members':['a','b'],'text':'no"
@@ -113,7 +113,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void transfer_to_the_leader_succeeds_without_a_request() {
+  void a_transfer_to_the_current_leader_succeeds_without_a_transfer_request() {
     assertThat(raft("transfer a").done()).isEqualTo("a leads\n");
     assertThat(nodes.requests("POST")).isEmpty();
   }

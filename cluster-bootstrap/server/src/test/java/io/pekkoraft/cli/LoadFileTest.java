@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Uses stub HTTP servers to test which nodes {@code bin/load} checks for the keys that it has
- * written.
+ * After {@code bin/load} has written its keys, it verifies them on the nodes. This test uses stub
+ * HTTP servers to check which nodes it asks.
  */
 @Tag("slow")
 class LoadFileTest {

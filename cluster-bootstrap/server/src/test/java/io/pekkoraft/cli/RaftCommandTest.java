@@ -75,7 +75,8 @@ class RaftCommandTest {
         .isEqualTo("raft: unknown command stats; see raft --help\n");
     assertThat(Run.raft("status", "--stale").endsWith(2).err())
         .contains("--stale", "raft status --help");
-    // "server" must be the first argument, because bin/raft chooses the JVM options by it.
+    // "server" must be the first argument, because bin/raft chooses the JVM options from the first
+    // argument.
     Run.raft("--config", "node.conf", "server").endsWith(2);
   }
 
@@ -99,7 +100,7 @@ class RaftCommandTest {
   }
 
   @Test
-  void the_log_tool_keeps_its_exit_codes() {
+  void raft_log_passes_on_the_exit_code_of_the_log_tool() {
     assertThat(Run.raft("log", "verify", directory, "--json").endsWith(2).out())
         .startsWith("{\"exitCode\":2,\"report\":[")
         .contains(directory.toString());

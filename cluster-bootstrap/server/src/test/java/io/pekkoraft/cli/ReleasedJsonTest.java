@@ -77,7 +77,7 @@ class ReleasedJsonTest {
   }
 
   @Test
-  void health_uses_the_followers_if_the_leader_stops_answering_during_the_command() {
+  void health_asks_the_followers_if_the_leader_stops_answering_during_the_command() {
     nodes.on("a GET /members", HANG_UP);
     assertThat(json("health", 0)).contains("'headline':'The leader a does not answer'");
   }

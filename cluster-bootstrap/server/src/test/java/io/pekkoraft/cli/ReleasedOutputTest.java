@@ -81,7 +81,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void why_reports_only_the_named_node_or_the_nodes_of_the_cluster_file() {
+  void the_why_command_reports_only_the_named_node_or_the_nodes_of_the_cluster_file() {
     nodes.on("b GET /status", nodes.status("b", ",'reason':'b is slow'"));
     nodes.on("c GET /status", nodes.status("c", ",'reason':'c is slow'"));
     assertThat(printed(0, "why NODE")).containsExactly("b explains");
@@ -103,7 +103,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void a_change_prints_its_progress_to_standard_output() {
+  void a_membership_change_prints_its_progress_to_standard_output() {
     nodes.on("DELETE /members/c", problem(503, "NewLeader", "no"), "200 {'members':[]}");
     assertThat(printed(0, "remove c NODE"))
         .containsExactly("waiting: because", "c is no member any more");
@@ -128,7 +128,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void each_command_keeps_its_message_for_nodes_that_are_down() {
+  void each_command_prints_the_released_message_for_nodes_that_are_down() {
     nodes.close();
     for (String command : List.of("status", "snapshot")) {
       assertThat(printed(1, command + " NODE")).containsExactly("it  does not answer");
@@ -154,7 +154,7 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void why_gives_up_on_a_frozen_node_early_and_says_so() {
+  void the_why_command_gives_up_on_a_frozen_node_early_and_says_so() {
     nodes.on("b GET /status", FREEZE);
     assertThat(Run.raft("why", "--node", b).endsWith(1).out())
         .startsWith("no node answers there; " + b + " was silent for 1.5 s")

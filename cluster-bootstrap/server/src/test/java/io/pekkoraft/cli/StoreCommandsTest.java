@@ -46,7 +46,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_write_says_that_its_outcome_is_unknown_after_any_attempt_without_an_answer() {
+  void a_failed_write_reports_an_unknown_outcome_if_any_of_its_attempts_got_no_answer() {
     nodes.on("PUT /kv/k", "502 Bad Gateway", problem(401, "Unauthorized", "no"));
     Run run = raft("put k v").endsWith(1);
     assertThat(run.err()).startsWith("outcome unknown: ");
@@ -61,7 +61,7 @@ class StoreCommandsTest {
   }
 
   @Test
-  void list_and_delete_respect_the_prefix_on_an_older_node() {
+  void list_and_delete_respect_the_prefix_on_a_node_of_an_older_release() {
     nodes.on("GET /kv-local", "200 a\tMQ==\np/%0A\t/w==\np/2\tMg==\nq\tMw==\n");
     nodes.on("DELETE /kv", problem(405, "MethodNotAllowed", "no"));
     nodes.on("DELETE /kv/p/\n", "204 ");
@@ -154,7 +154,8 @@ class StoreCommandsTest {
   }
 
   @Test
-  void a_lock_waiter_keeps_its_queue_position_between_requests_unless_the_node_is_older() {
+  void
+      a_lock_waiter_keeps_its_queue_position_between_requests_unless_the_node_runs_an_older_release() {
     String held = problem(409, "Held", "no");
     nodes.on("POST /locks/l", held, problem(400, "Malformed", "no"), held, "200 {'token':7}");
     nodes.on("DELETE /locks/l", "204 ");

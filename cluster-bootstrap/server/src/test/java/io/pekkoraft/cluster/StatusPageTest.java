@@ -112,7 +112,7 @@ class StatusPageTest {
   }
 
   @Test
-  void raft_health_gives_the_same_verdict_as_the_page() {
+  void the_raft_health_command_reports_the_same_health_as_the_page() {
     Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);
     HostReport.set(systems.running("b"), why -> UsageReport.addTo(why, List.of(full)));
     Systems.await(

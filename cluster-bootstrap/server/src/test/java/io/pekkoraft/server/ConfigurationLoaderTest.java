@@ -181,7 +181,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void quotes_and_whitespace_around_a_variable_are_stripped() throws IOException {
+  void quotes_and_whitespace_around_the_value_of_a_variable_are_stripped() throws IOException {
     String quoted = "\"/srv/raft data\"";
     assertThat(load(GOOD, Map.of("PEKKO_RAFT_DATA_DIR", quoted)).dataDirectory())
         .isEqualTo(Path.of("/srv/raft data"));

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three node processes serve a {@link Crowd} for {@code -Draft.clients.seconds} seconds (30 by
- * default). No node may exit, and afterwards each must have every confirmed key. If the test fails,
- * the nodes' logs are kept. On a small machine {@code -Draft.clients.nodes=1} puts more load on one
- * node.
+ * Three node processes serve a {@link Crowd} of demanding HTTP clients for {@code
+ * -Draft.clients.seconds} seconds (30 by default). No node may exit, and afterwards each node must
+ * have every key whose write was confirmed. If the test fails, the nodes' logs are kept. On a small
+ * machine {@code -Draft.clients.nodes=1} puts more load on one node.
  */
 @Tag("extended")
 @Tag("load")

@@ -58,7 +58,10 @@ class FullNodeReportsTest {
             "a@127.0.0.1:" + FreePorts.take() + "/" + port));
   }
 
-  /** Repeats a GET request until its status code and body contain the pattern, and returns them. */
+  /**
+   * Repeats a GET request until the pattern occurs in the response's status code followed by its
+   * body, and returns that text.
+   */
   private String await(String path, String pattern) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build();
@@ -106,7 +109,8 @@ class FullNodeReportsTest {
       await("/metrics", "pekko_raft_well\\{.*} 0");
       await("/metrics", "pekko_raft_queue\\{.*queue=\"connections\"} 4");
       await("/ready", "^200");
-      // The new client is refused or replaces an idle connection. Both count as a refusal.
+      // The new client is refused or replaces an idle connection. The metric counts either case as
+      // a refusal.
       try (Socket newcomer = new Socket(InetAddress.getLoopbackAddress(), port)) {
         newcomer
             .getOutputStream()

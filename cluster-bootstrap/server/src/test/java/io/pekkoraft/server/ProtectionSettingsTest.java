@@ -88,7 +88,7 @@ class ProtectionSettingsTest {
   }
 
   @Test
-  void protecting_reads_without_credentials_is_refused_and_so_is_a_wildcard_origin() {
+  void protect_reads_without_a_token_file_is_refused_and_so_is_a_wildcard_origin() {
     assertThatThrownBy(() -> load("pekko-raft.node.http.protect-reads = on", Map.of()))
         .hasMessageContaining("protect-reads needs token-file");
     assertThatThrownBy(() -> load("pekko-raft.node.http.allowed-origins = [\"*\"]", Map.of()))
@@ -96,7 +96,7 @@ class ProtectionSettingsTest {
   }
 
   @Test
-  void a_mistake_in_the_file_does_not_print_a_password() throws IOException {
+  void the_error_for_a_malformed_file_does_not_reveal_a_password() throws IOException {
     assertThatThrownBy(() -> load("key-store-password = open:sesame@x", Map.of()))
         .hasMessageContaining("line 2")
         .hasMessageNotContainingAny("open", "sesame", "@");

@@ -101,7 +101,7 @@ class GroupVerdictTest {
   }
 
   @Test
-  void a_busy_group_with_one_hanging_disk_is_not_stalled() {
+  void a_busy_group_with_one_hanging_disk_is_not_reported_as_stalled() {
     try (ThreeMembers members = new ThreeMembers(kit())) {
       List<String> followers = followers(members);
       String slow = followers.get(1);

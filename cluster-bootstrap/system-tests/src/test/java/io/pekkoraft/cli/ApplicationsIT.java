@@ -58,7 +58,8 @@ class ApplicationsIT {
   }
 
   @Test
-  void spring_boot_asks_its_group_from_threads_with_another_class_loader() throws Exception {
+  void a_spring_boot_application_can_use_its_group_from_threads_with_another_class_loader()
+      throws Exception {
     int count = 0;
     for (String java : javas()) {
       String port = Integer.toString(FreePorts.take());
@@ -123,7 +124,8 @@ class ApplicationsIT {
                 // docs/setup.md recommends these two options.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--sun-misc-unsafe-memory-access=allow",
-                // With a parallelism below two, as on a small machine, the common pool is not used.
+                // Makes CompletableFuture use the common pool. On a small machine the pool's
+                // parallelism would be below two, and the pool would not be used.
                 "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
                 "-jar",
                 jar)
@@ -157,7 +159,7 @@ class ApplicationsIT {
           HttpResponse<String> answer =
               client.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
           answers.add(answer.body());
-          return answer.statusCode() == 200; // else there was no leader yet
+          return answer.statusCode() == 200; // another status means that there is no leader yet
         },
         () -> answers + "\n" + output());
     return answers.get(answers.size() - 1);

@@ -62,7 +62,8 @@ class ArchiveIT {
         .in(temp)
         .variable("JAVA_HOME", System.getProperty("java.home"))
         .variable("CACHE_DIRECTORY", "/dev/null/cannot be created")
-        // Tests that the script selects G1: on one processor, the JVM would choose serial GC.
+        // On one processor the JVM would choose the serial GC, so the tests can see whether the
+        // start script selects G1.
         .variable("JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1");
   }
 
@@ -198,7 +199,8 @@ class ArchiveIT {
   }
 
   @Test
-  void the_reference_has_the_defaults_of_the_core_the_journal_and_the_server() throws IOException {
+  void the_packaged_reference_conf_has_the_defaults_of_the_core_the_journal_and_the_server()
+      throws IOException {
     StringBuilder defaults = new StringBuilder();
     for (String module : List.of("core", "journal", "server")) {
       defaults.append(Files.readString(Path.of("..", module, "src/main/resources/reference.conf")));

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks on {@code examples/carts} that a misconfigured, surviving or missing node does not block
- * the other nodes for good.
+ * Checks on {@code examples/carts} that one node cannot block the others for good. That node is
+ * misconfigured, has outlived a restart of all members, or is down.
  *
  * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
  * -Dit.test=CartsClusterIT}.
@@ -71,7 +71,7 @@ class CartsClusterIT {
 
     awaitExpulsionOfD("it is not a member of the Cluster that the log serves");
     shoppers.fillAndCount(
-        client, 2); // Uses c, because a exits if it has handed its singletons to d.
+        client, 2); // Asks node c: node a exits if it has handed its singletons to node d.
   }
 
   @Test

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests {@code examples/carts} with four partitions when all disks are lost under load, or become
- * full. The test needs root to mount small volumes.
+ * Tests {@code examples/carts}, whose journal has four partitions, in two disasters: all disks are
+ * lost under load, or all disks become full. The test needs root to mount small volumes.
  *
  * <p>Run it with {@code mvn -Papplications -pl :system-tests -am verify -Dtest=None
  * -Dit.test=CartsDisastersIT}.

@@ -104,7 +104,7 @@ class CartsMoveIT {
       Waiting.until("a snapshot", () -> database.count("snapshot") == 1, node::output);
     }
     database.removeNameOfX("Cart|42");
-    database.addState("Customer|ann"); // The manual's erase command names this state too.
+    database.addState("Customer|ann"); // The manual's erase command also names this id.
   }
 
   private void importFrom(CartsDatabase database) throws IOException {
@@ -178,8 +178,8 @@ class CartsMoveIT {
   }
 
   /**
-   * Pauses, resets and resumes the projection. The three commands are derived from {@code skip},
-   * because the manual shows arguments only for that command.
+   * Pauses, resets and resumes the projection. The three commands are derived from the manual's
+   * {@code raft journal skip} command, because the manual shows arguments only for that one.
    */
   private void replayProjection() throws IOException {
     String skip = Procedure.of(JOURNAL).command("raft journal skip");

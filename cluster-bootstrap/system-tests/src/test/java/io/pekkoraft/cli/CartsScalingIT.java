@@ -122,8 +122,9 @@ class CartsScalingIT {
   }
 
   /**
-   * Allows one timeout for each message that Cluster Sharding has dropped. Sharding drops a message
-   * that arrives just as its shard begins to move, no matter which journal is in use.
+   * Allows one request to time out for each message that Cluster Sharding has dropped. Sharding
+   * drops a message that arrives just as its shard begins to move, no matter which journal is in
+   * use.
    */
   private void assertOnlyShardingHasDroppedRequests() {
     String logs = pods.logs();

@@ -223,7 +223,7 @@ class ClusterIT {
     return term.get();
   }
 
-  /** Artery may reject the garbage by closing the connection during the write. */
+  /** Ignores a failed write, because Artery may reject the garbage by closing the connection. */
   private void sendToPeerPort(String start, byte[] garbage) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), group.port("a"))) {
       OutputStream out = socket.getOutputStream();
@@ -260,8 +260,8 @@ class ClusterIT {
   }
 
   /**
-   * Writes batches and records them in {@code pairs}. One more batch follows once {@code over} is
-   * set.
+   * Writes batches of keys and records them in {@code pairs}. Once {@code over} is set, it writes
+   * one last batch and stops.
    */
   private static CompletableFuture<Void> loadUntil(
       AtomicBoolean over, String name, Loader loader, Map<String, byte[]> pairs) {

@@ -68,7 +68,8 @@ class RocksStoreFileSystemIT {
   }
 
   @Test
-  void a_power_loss_leaves_the_confirmed_commit_or_the_one_in_progress() throws Exception {
+  void after_a_power_loss_the_store_opens_at_the_confirmed_commit_or_the_one_in_progress()
+      throws Exception {
     WritingProcess process = new WritingProcess(mount.resolve("store"), temp);
     int lost = 0;
     for (int round = 0; round < ROUNDS; round++) {

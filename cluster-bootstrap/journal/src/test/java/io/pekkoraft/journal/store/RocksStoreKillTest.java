@@ -10,7 +10,7 @@ class RocksStoreKillTest {
   private static final int KILLS = Integer.getInteger("raft.store.kills", 12);
 
   @Test
-  void a_killed_process_leaves_the_confirmed_commit_or_the_one_in_progress(
+  void after_a_kill_the_store_opens_at_the_confirmed_commit_or_the_one_in_progress(
       @TempDir Path directory, @TempDir Path unpacked) throws Exception {
     WritingProcess process = new WritingProcess(directory, unpacked);
     for (int kill = 0; kill < KILLS; kill++) {

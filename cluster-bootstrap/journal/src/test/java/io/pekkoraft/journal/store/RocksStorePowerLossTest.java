@@ -32,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The model sees only the flushes of our own code. It assumes that RocksDB flushes the contents
  * of a table file before it reports the file as written, and assumes nothing else of RocksDB. After
- * the power loss, any other file that was not flushed is empty, and so is a directory that was not
- * flushed. Each change to the top directory since its last flush may or may not have happened.
+ * the power loss, a file that was not flushed is empty unless it is such a table file. A directory
+ * that was not flushed is empty too. Each change to the top directory since its last flush may or
+ * may not have happened.
  */
 @Tag("slow")
 class RocksStorePowerLossTest {

@@ -66,10 +66,13 @@ class RocksStoreTest {
     store.close();
   }
 
-  /** A directory can be opened like a file, but each read of it fails. */
+  /**
+   * A directory stands in for the unreadable file: it can be opened like a file, but each read of
+   * it fails.
+   */
   @Test
-  void an_unreadable_file_is_damage_and_another_error_is_transient(@TempDir Path other)
-      throws IOException {
+  void an_unreadable_file_counts_as_damage_but_a_failure_to_create_a_directory_is_transient(
+      @TempDir Path other) throws IOException {
     Files.createDirectory(other.resolve("CURRENT"));
     Path belowFile = Files.createFile(other.resolve("file")).resolve("database");
     try (RocksOptions options = new RocksOptions(other, SMALL)) {
@@ -233,7 +236,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void purge_continues_after_a_rollback_and_fails_after_close() throws IOException {
+  void a_pending_purge_survives_a_rollback_but_fails_when_the_store_is_closed() throws IOException {
     byte[] marker = putMarker("a");
     store.commit(PLACE);
     StoreView unused = store.capture();
@@ -415,7 +418,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void the_error_names_the_missing_dependency() throws Exception {
+  void opening_without_rocksdb_on_the_class_path_names_the_missing_dependency() throws Exception {
     assertOpeningFails(List.of(), "Add the dependency io.pekkoraft:pekko-raft-journal");
   }
 

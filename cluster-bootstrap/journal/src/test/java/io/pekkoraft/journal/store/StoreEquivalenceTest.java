@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random operations give the same results on RocksDB as on the model that the simulators run. */
+/**
+ * Random operations give the same results on RocksDB as on the model, which is the in-memory store
+ * that the simulators use.
+ */
 @Tag("slow")
 class StoreEquivalenceTest {
   /** A small alphabet, so that keys repeat. It includes bytes that sort differently when signed. */

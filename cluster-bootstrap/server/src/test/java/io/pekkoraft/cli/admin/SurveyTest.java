@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class SurveyTest {
   private static Node node(String id, String fields) {
     NodeStatus status = NodeStatus.of(JsonFields.parse("{\"node\":\"" + id + "\"," + fields + "}"));
-    Admin admin = new HttpAdmin(new NodeClient("127.0.0.1:1", (Path) null)); // never asked
+    Admin admin = new HttpAdmin(new NodeClient("127.0.0.1:1", (Path) null)); // never contacted
     return new Node(
         id, admin, true, Optional.of(status), RequestFailedException.noAnswer(false, ""));
   }

@@ -69,7 +69,7 @@ class SeveralGroupsTest {
   }
 
   @Test
-  void a_removal_fails_if_one_group_refuses_but_still_changes_the_other_groups() {
+  void if_one_group_refuses_a_removal_the_command_fails_but_the_other_groups_are_changed() {
     group("journal", noLeader);
     group("coordination", noMajority);
     assertThat(remove(LONG_WAIT)).isEqualTo(1);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class JournalLinesTest {
   @Test
-  void an_empty_list_of_projections_suggests_raft_journal_end() {
+  void the_output_for_no_projections_suggests_the_command_raft_journal_end() {
     assertThat(JournalLines.projections(List.of()))
         .singleElement()
         .asString()

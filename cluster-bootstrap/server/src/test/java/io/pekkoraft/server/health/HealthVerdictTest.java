@@ -174,7 +174,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void without_a_leader_writes_fail_and_a_failed_member_does_not_count() {
+  void without_a_leader_writes_fail_and_a_failed_member_counts_as_unavailable() {
     assertVerdict(
         Level.FAILING,
         "No leader: writes fail. 1 of 3 voters is available and 2 are needed. b and c are"
@@ -193,7 +193,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void the_leader_of_the_newest_term_counts_even_if_the_survey_cannot_reach_it() {
+  void the_verdict_names_the_leader_of_the_newest_term_even_if_that_leader_sent_no_report() {
     assertVerdict(
         Level.DEGRADED,
         "2 of 3: one more loss stops writes. b leads. a is unavailable.",
@@ -209,7 +209,7 @@ class HealthVerdictTest {
   }
 
   @Test
-  void a_stopped_leader_stops_writes_and_a_stopped_follower_does_not() {
+  void writes_fail_if_the_leader_has_stopped_applying_but_not_if_a_follower_has() {
     assertVerdict(
         Level.FAILING,
         "Stopped: writes fail. The leader a cannot apply a command, nor any that follows it.",

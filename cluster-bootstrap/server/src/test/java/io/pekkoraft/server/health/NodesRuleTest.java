@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The nodes a and b are members, and d is a client. */
+/** The nodes a and b run members, and node d is only a client. */
 class NodesRuleTest {
   private static final Peer A = new Peer("shop@a:1", "a", true, false);
   private static final Peer B = new Peer("shop@b:1", "b", true, false);

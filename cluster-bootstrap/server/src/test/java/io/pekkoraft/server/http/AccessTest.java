@@ -137,7 +137,7 @@ class AccessTest {
         "-H 'Host: 127.0.0.1.example'",
         "--http1.0"
       })
-  void a_proxy_on_the_machine_does_not_make_its_clients_administrators(String flags) {
+  void requests_through_a_local_proxy_may_write_but_not_administer(String flags) {
     assertStatus(HttpProtection.none(), flags, ADMINISTRATION, 403);
     assertStatus(HttpProtection.none(), flags, WRITES, 200);
   }
@@ -175,7 +175,8 @@ class AccessTest {
   }
 
   @Test
-  void reads_can_need_the_token_while_probes_stay_open(@TempDir Path directory) throws IOException {
+  void protected_reads_need_the_token_but_health_probes_do_not(@TempDir Path directory)
+      throws IOException {
     HttpProtection protection = withToken(directory).withProtectedReads();
     assertStatus(protection, "", READS, 401);
     assertStatus(protection, "", List.of("/", "/kv/k", "/kv-local/../ready"), 401);

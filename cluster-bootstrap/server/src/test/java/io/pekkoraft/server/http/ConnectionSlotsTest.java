@@ -41,7 +41,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void silent_connections_beyond_the_limit_replace_only_each_other() {
+  void beyond_the_limit_connections_that_have_sent_no_request_replace_only_each_other() {
     nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
     open(100).requested();
     IntStream.rangeClosed(1, ConnectionSlots.BEYOND).forEach(i -> open(100 + i));
@@ -71,7 +71,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void watches_leave_room_for_lock_waits_and_both_leave_room_for_other_requests() {
+  void watches_leave_slots_for_lock_waiters_and_both_leave_slots_for_other_requests() {
     table.forEach(Slot::requested);
     assertThat(table.subList(0, 6)).allMatch(slot -> slot.beginLong(WATCH));
     assertThat(table.get(6).beginLong(WATCH)).isFalse();

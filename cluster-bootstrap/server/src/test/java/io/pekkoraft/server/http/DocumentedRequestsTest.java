@@ -36,7 +36,7 @@ class DocumentedRequestsTest {
   }
 
   @Test
-  void keys_are_written_and_members_are_changed() throws IOException {
+  void the_server_examples_write_keys_and_change_the_members() throws IOException {
     List<Member> members =
         Stream.of("a", "b", "c", "d")
             .map(id -> new Member(NodeId.of(id), 1, "pekko://s@h"))

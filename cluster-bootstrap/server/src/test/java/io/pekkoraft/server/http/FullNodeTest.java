@@ -177,7 +177,9 @@ class FullNodeTest {
     assertThat(ask("PUT /kv/more", LARGE)).startsWith("204");
     node.asked = null;
     assertThat(ask("PUT /kv/next", LARGE)).startsWith("204");
-    assertThat(node.asked).as("one read is enough for the following writes").isNull();
+    assertThat(node.asked)
+        .as("the node has caught up once, so the next write needs no read")
+        .isNull();
   }
 
   @ParameterizedTest
@@ -259,7 +261,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_full_lock_table_is_reported_and_lets_owners_renew_and_release() {
+  void a_full_lock_table_is_reported_and_owners_can_still_renew_and_release_their_locks() {
     node.limits = new NodeLimits(node.state, new HeapShares(512 << 20));
     long timeToLive = Duration.ofMinutes(10).toNanos();
     for (int i = 0; i < StructuresUsage.MAX_CLAIMS; i++) {
@@ -319,7 +321,7 @@ class FullNodeTest {
   }
 
   @Test
-  void a_full_table_of_idempotency_keys_lets_retries_pass() {
+  void retries_are_accepted_although_the_table_of_idempotency_keys_is_full() {
     node.state.sessionsUse(1 << 20, FIRST_LIMIT_BYTES, "known"::equals);
     assertThat(ask("PUT /kv/a", "v", "new")).startsWith("503").contains("10 minutes");
     assertThat(ask("PUT /kv/a", "v", "known")).startsWith("204");

@@ -94,7 +94,7 @@ class HttpApiTest {
   }
 
   @Test
-  void a_write_with_the_same_idempotency_key_is_written_once() {
+  void a_write_that_is_repeated_with_the_same_idempotency_key_takes_effect_once() {
     HttpResponse first = answer(once(put("/kv/k").withEntity("paid")));
     answer(put("/kv/k").withEntity("sent"));
     HttpResponse again = answer(once(put("/kv/k").withEntity("paid")));
@@ -194,7 +194,7 @@ class HttpApiTest {
   }
 
   @Test
-  void a_body_that_comes_slowly_leaves_less_time_to_commit() {
+  void the_time_for_receiving_the_body_counts_against_the_request_timeout() {
     CompletableFuture<ByteString> last = new CompletableFuture<>();
     HttpRequest slow =
         put("/kv/k")

@@ -105,7 +105,7 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void the_previous_value_stays_in_use_while_its_file_is_invalid() throws IOException {
+  void a_reloaded_file_that_is_invalid_leaves_the_previous_value_in_use() throws IOException {
     Path file = file("number", "1");
     ReloadedValue<Integer> number =
         new ReloadedValue<>(List.of(file), all -> Integer.valueOf(all.get(0).text()));

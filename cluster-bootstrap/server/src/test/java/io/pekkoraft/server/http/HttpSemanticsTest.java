@@ -101,7 +101,7 @@ class HttpSemanticsTest {
   }
 
   @Test
-  void a_read_evaluates_its_conditions() {
+  void a_read_honours_if_match_and_if_none_match() {
     curl.type("curl -X PUT -d one /map/m/k");
     curl.type("curl -H 'If-None-Match: \"7\", W/\"1\"' /map/m/k  # 304");
     curl.type("curl -H 'If-None-Match: \"7\"' /map/m/k  # 200 one");
@@ -122,7 +122,7 @@ class HttpSemanticsTest {
 
   @ParameterizedTest
   @MethodSource("changes")
-  void a_change_is_refused_if_a_part_of_it_would_be_ignored(String request) {
+  void a_write_is_refused_if_a_parameter_or_a_header_or_its_body_would_be_ignored(String request) {
     Configuration before = node.members;
     curl.type(with(request, "dry-run=1") + "  # no parameter 'dry-run'");
     for (String header : List.of("Content-Range", "If-Unmodified-Since", "If-Range")) {
@@ -162,7 +162,7 @@ class HttpSemanticsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/status", "/why", "/metrics", "/ready", "/alive"})
-  void a_report_names_the_parameters_that_it_ignores(String path) {
+  void a_monitoring_route_names_the_parameters_that_it_ignores(String path) {
     curl.type(with(path, "_=17"));
     assertThat(header(with(path, "_=17&a%0Ab"), "Raft-Ignored-Parameters")).isEqualTo("_, a%0Ab");
   }

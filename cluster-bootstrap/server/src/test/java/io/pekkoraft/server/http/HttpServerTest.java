@@ -197,7 +197,7 @@ class HttpServerTest {
   }
 
   @Test
-  void a_question_mark_does_not_cut_a_key_off() throws IOException {
+  void a_key_with_an_unencoded_question_mark_is_refused_and_not_truncated() throws IOException {
     assertThat(ask("PUT /kv/why?", "v")).startsWith("HTTP/1.1 400").contains("%3F");
     assertThat(ask("PUT /kv/why%3F", "v")).startsWith("HTTP/1.1 204");
     assertThat(ask("GET /status?now", "")).startsWith("HTTP/1.1 200");
@@ -292,8 +292,8 @@ class HttpServerTest {
   }
 
   /**
-   * The accept backlog must hold all these clients. If it overflowed, a client would spend seconds
-   * retrying.
+   * The server socket's accept backlog must hold all 1,000 clients. If it overflowed, a client
+   * would spend seconds retrying.
    */
   @Test
   void all_clients_of_a_dead_node_can_connect_to_another_node_at_once() throws IOException {
@@ -307,7 +307,8 @@ class HttpServerTest {
   }
 
   @Test
-  void only_probes_are_answered_when_all_connections_are_busy() throws IOException {
+  void only_health_probes_and_status_requests_are_served_when_all_connections_are_busy()
+      throws IOException {
     List<Socket> clients = new ArrayList<>();
     ActorSystem<Void> small = withLimit(2);
     try {

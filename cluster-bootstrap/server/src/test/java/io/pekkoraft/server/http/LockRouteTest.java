@@ -45,7 +45,7 @@ class LockRouteTest {
    * lock's queue. Such a command could arrive late and revoke a later grant to the same owner.
    */
   @Test
-  void a_queued_request_expires_without_a_further_command() {
+  void a_queued_request_expires_without_a_further_command_in_the_log() {
     acquire("ann");
     CompletableFuture<HttpResponse> bob =
         curl.ask("curl -X POST '/locks/l?owner=bob&ttl=60s&wait=1ms'");
@@ -164,7 +164,7 @@ class LockRouteTest {
   }
 
   @Test
-  void a_release_by_token_accepts_an_idempotency_key_only_after_the_upgrade() {
+  void a_release_by_token_accepts_an_idempotency_key_only_once_all_members_are_upgraded() {
     String release = "curl -H 'Idempotency-Key: k' -X DELETE '/locks/l?owner=ann&token=";
     release += acquire("ann") + "'";
     curl.type(release + "  # takes no Idempotency-Key until all members are upgraded");
@@ -174,8 +174,8 @@ class LockRouteTest {
   }
 
   /**
-   * Waits for the wall clock to advance. If commands contained a timestamp, a retry would then
-   * differ from the first attempt.
+   * Waits for the wall clock to advance. A retry must produce the same command as the first
+   * attempt, and the wait makes the test fail if commands contain a timestamp.
    */
   private static void awaitNextMillisecond() {
     long now = System.currentTimeMillis();
@@ -184,7 +184,8 @@ class LockRouteTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void a_late_release_with_a_token_does_not_free_the_next_grant_of_its_owner(int version) {
+  void a_late_release_with_an_old_token_does_not_free_a_lock_that_its_owner_has_acquired_again(
+      int version) {
     node.state.useVersion(version);
     String release = "curl -X DELETE '/locks/l?owner=ann&token=" + acquire("ann") + "'";
     curl.type(release + "  # 204");
@@ -198,7 +199,7 @@ class LockRouteTest {
   }
 
   @Test
-  void the_newest_version_refuses_a_different_number_of_permits() {
+  void the_newest_version_refuses_a_number_of_permits_that_differs_from_the_holders() {
     node.state.useVersion(node.state.newestVersion());
     acquire("ann");
     curl.type("curl -X POST '/locks/l?owner=bob&ttl=60s&permits=3'  # is held with permits=1");

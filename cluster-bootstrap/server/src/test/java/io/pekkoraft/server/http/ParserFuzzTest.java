@@ -58,12 +58,12 @@ class ParserFuzzTest {
   }
 
   @Test
-  void lines_are_accepted_or_refused() {
+  void parsing_json_lines_throws_no_unexpected_exception() {
     fuzz(FuzzTargets.Lines.SAMPLES, 3000, FuzzTargets.Lines::fuzzerTestOneInput);
   }
 
   @Test
-  void map_updates_are_accepted_or_refused() {
+  void parsing_map_updates_throws_no_unexpected_exception() {
     fuzz(FuzzTargets.Step.SAMPLES, 3000, FuzzTargets.Step::fuzzerTestOneInput);
   }
 
@@ -90,7 +90,8 @@ class ParserFuzzTest {
   }
 
   /**
-   * Deletes a few bytes, or replaces them with a random byte, a word, or another part of the input.
+   * Deletes a few bytes, or replaces them with a random byte, one of the {@link #WORDS}, or another
+   * part of the input.
    */
   private static byte[] mutated(byte[] input, SplittableRandom random) {
     int from = random.nextInt(input.length + 1);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Tests the routes of the structures, without a socket. */
+/** Tests the HTTP routes for maps, counters, locks and watches, without a socket. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StructuresRouteTest {
   private final ActorTestKit kit = ActorTestKit.create();
@@ -124,7 +124,7 @@ class StructuresRouteTest {
   }
 
   @Test
-  void a_watch_can_start_after_a_revision_until_its_history_is_dropped() {
+  void a_watch_can_start_at_a_past_revision_as_long_as_the_later_changes_are_still_kept() {
     curl("curl -X PUT --data-binary 1 /map/m/a");
     curl("curl -X PUT --data-binary 1 /map/m/b");
     assertThat(curl("curl '/watch/m?after=1'  # \"key\":\"b\"")).doesNotContain("\"key\":\"a\"");

@@ -92,7 +92,7 @@ class WatchRouteTest {
   }
 
   @Test
-  void a_cursor_of_another_epoch_is_refused_even_if_the_log_has_passed_its_revision() {
+  void a_cursor_of_another_epoch_is_refused_even_if_its_revision_exists_in_the_current_epoch() {
     String cursor = cursorOfMap();
     node.epoch = -2;
     curl("curl -X PUT --data-binary 1 /map/m/b");

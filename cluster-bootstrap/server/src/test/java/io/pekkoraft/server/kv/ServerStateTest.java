@@ -82,7 +82,8 @@ class ServerStateTest {
   }
 
   /**
-   * Restores a snapshot, and returns how many old values were still reachable when reading began.
+   * Restores a snapshot, and returns how many of the old values were not yet garbage collected when
+   * the restore began to read the snapshot.
    */
   private static long keptDuringRestore(
       ServerState state, byte[] snapshot, List<WeakReference<byte[]>> old) throws IOException {
@@ -102,7 +103,8 @@ class ServerStateTest {
   }
 
   @Test
-  void a_restore_frees_a_captured_state_that_has_not_been_written_yet() throws IOException {
+  void a_restore_frees_the_memory_of_a_captured_state_that_has_not_been_written_yet()
+      throws IOException {
     ServerState state = new ServerState();
     List<WeakReference<byte[]>> old = fill(state);
     byte[] received = snapshot(state);

@@ -44,7 +44,7 @@ class MemoryBudgetTest {
   @Test
   void only_slow_readers_are_dropped_and_only_as_many_as_necessary() {
     assertThat(budget.lease().resize(2 * MIB))
-        .as("a request that waits for the group and so is never dropped")
+        .as("the lease of a request that waits for the group and so is never dropped")
         .isTrue();
     MemoryBudget.Lease quick = sending("quick", 2 * MIB);
     MemoryBudget.Lease trickling = sending("trickling", 3 * MIB);
