@@ -19,8 +19,8 @@ public record FetchSnapshot(long term, LogPosition last, List<Source> from)
   public static final int MAX_SOURCES = 255;
 
   /**
-   * A member that has a snapshot. Its incarnation is included because the follower needs it to
-   * address that member, and may not know it yet.
+   * A member that has a snapshot. Its incarnation is included because the follower accepts replies
+   * only from a known incarnation, and may not know this member yet.
    */
   public record Source(NodeId member, long incarnation) {}
 
