@@ -100,7 +100,8 @@ class JournalFormingTest {
         SimulatedEntities.start(KIT.config(JOIN + layout(replicas, partitions)))) {
       entities.cluster().elapse(Duration.ofSeconds(3));
       assertThat(form(entities)).containsExactly(groups.split(" ", -1));
-      // With placement, the partitions form later, without a second call of form().
+      // With replicas = 3, form() forms only the placement group. The partitions form later,
+      // without a second call of form().
       entities.cluster().crash("c");
       entities.cluster().start("c");
       entities.awaitReady("a");
@@ -141,8 +142,8 @@ class JournalFormingTest {
   }
 
   /**
-   * The coordination group forms by itself, so the data directories are not empty when the
-   * processes restart.
+   * The other group is the coordination group. It forms by itself at the first start, so the data
+   * directories are not empty when the processes restart.
    */
   @Test
   void an_unreadable_backup_prevents_forming_even_on_nodes_that_have_other_groups()
@@ -185,7 +186,7 @@ class JournalFormingTest {
    * the partition and in the placement group.
    */
   @Test
-  void founders_that_lose_their_disks_together_return_to_the_journal() {
+  void founders_that_lose_their_disks_together_rejoin_the_existing_journal() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "old");
       journal.add("def");

@@ -100,7 +100,7 @@ class JournalGroupTest {
   }
 
   @Test
-  void each_partition_is_a_group_that_counts_for_health_metrics_and_purges() {
+  void health_checks_and_metrics_and_purges_cover_the_group_of_each_partition() {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.processes(1).config("pekko-raft.journal.partitions = 2"))) {
       ApplicationCluster cluster = entities.cluster();
@@ -126,7 +126,7 @@ class JournalGroupTest {
   }
 
   @Test
-  void while_the_only_member_hangs_a_recovery_fails_by_its_deadline() {
+  void an_entitys_recovery_times_out_if_the_only_member_hangs() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
       ApplicationCluster cluster = entities.cluster();
       entities.await(entities.diary("a", "1").append("one"));
@@ -138,7 +138,7 @@ class JournalGroupTest {
   }
 
   @Test
-  void health_metrics_tools_and_member_changes_include_the_group() {
+  void the_journals_group_is_covered_by_health_checks_and_metrics_and_tools_and_member_changes() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       PekkoRaft raft = PekkoRaft.get(cluster.system("a"));

@@ -28,7 +28,7 @@ class LongReplayTest {
   private int handled;
   private boolean hasRecovered;
 
-  /** Counts the events that are put into a mailbox. */
+  /** Counts the replayed events that are put into the entity's mailbox. */
   public static final class Counting implements EventAdapter {
     @Override
     public String manifest(Object event) {
@@ -89,7 +89,7 @@ class LongReplayTest {
       cluster.await("the first event", LIMIT, () -> DELIVERED.get() > 0);
 
       cluster.machine("a").hangAny(SLOW::equals);
-      cluster.elapse(Duration.ofSeconds(100)); // three times Pekko's timeout for an event
+      cluster.elapse(Duration.ofSeconds(100)); // three times Pekko's recovery-event-timeout
       assertThat(DELIVERED.get() - handled).isBetween(1, 1020);
 
       cluster.machine("a").hangNoMore();

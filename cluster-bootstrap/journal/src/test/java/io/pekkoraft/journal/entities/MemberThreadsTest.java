@@ -225,8 +225,8 @@ class MemberThreadsTest {
   }
 
   /**
-   * Queries and imports attach callbacks to the results of such changes, and those callbacks run
-   * the application's code.
+   * Queries and imports also change the journal, for example by advancing its clock. They attach
+   * callbacks to the results of those changes, and the callbacks run the application's code.
    */
   @Test
   void changes_other_than_events_never_complete_on_a_members_thread() {

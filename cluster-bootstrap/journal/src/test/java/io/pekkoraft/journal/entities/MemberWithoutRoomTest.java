@@ -99,7 +99,7 @@ class MemberWithoutRoomTest {
   }
 
   @Test
-  void a_founder_without_room_for_its_first_segment_waits_for_room() {
+  void a_founder_without_room_for_its_first_log_segment_waits_for_room() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       cluster.crash("a");
@@ -120,7 +120,7 @@ class MemberWithoutRoomTest {
   }
 
   @Test
-  void a_member_fetches_the_history_when_it_has_room_for_it() {
+  void a_member_that_lost_its_store_fetches_a_snapshot_once_it_has_disk_space() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       entities.await(entities.diary("c", "1").append("x"));
@@ -185,7 +185,7 @@ class MemberWithoutRoomTest {
 
   private static Disk fill(ApplicationCluster cluster, String name) {
     Disk disk = cluster.machine(name).disk();
-    disk.setCopiesOnWrite(true); // Otherwise the preallocated segment would accept writes.
+    disk.setCopiesOnWrite(true); // Otherwise writes to the preallocated log file would succeed.
     disk.setUsable(0);
     return disk;
   }

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * An event-sourced entity, a durable-state entity and a projection run on the client-only node d,
- * while the group on a, b and c changes. Node e is a spare machine.
+ * while the journal's members on the nodes a, b and c fail or are changed. Node e is a spare
+ * machine.
  */
 @Tag("slow")
 class NodeWithoutMemberTest {

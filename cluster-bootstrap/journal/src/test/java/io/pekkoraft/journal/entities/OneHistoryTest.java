@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The client-only node d finds a journal whose history differs from the one it has used. */
+/**
+ * The client-only node d must refuse a journal whose history differs from that of the journal it
+ * used before.
+ */
 @Tag("slow")
 class OneHistoryTest {
   private static final List<String> MEMBERS = List.of("a", "b", "c");

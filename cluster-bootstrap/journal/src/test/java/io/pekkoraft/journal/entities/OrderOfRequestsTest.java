@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The requests for one id take effect in the order in which its node has accepted them. */
+/**
+ * The requests for one persistence id take effect in the order in which the entity's node has
+ * accepted them.
+ */
 @ParameterizedClass(name = "fence-by-recovery = {0}")
 @ValueSource(strings = {"on", "off"})
 @Tag("slow")

@@ -66,7 +66,7 @@ class OutlivedRestoreTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  void a_stale_entity_stores_no_event_after_another_actor_of_its_node_has_recovered_the_id(
+  void a_stale_entity_stores_no_event_after_a_new_instance_has_recovered_on_the_same_node(
       String fence) {
     ApplicationTestKit kit = WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = " + fence);
     try (SimulatedEntities entities = SimulatedEntities.start(kit)) {

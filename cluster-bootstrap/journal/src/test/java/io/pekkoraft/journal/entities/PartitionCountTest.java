@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The number of partitions is fixed at the first start. */
+/** The number of partitions cannot change after the journal's first start. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class PartitionCountTest {

@@ -45,8 +45,8 @@ class PlacementAfterLossTest {
   private static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
 
   /**
-   * An event that marks log entries: before each recovery, the test damages all entries that
-   * contain it.
+   * The text of an event that will be damaged. Before each recovery, the test corrupts all log
+   * entries that contain this text.
    */
   private static final String DAMAGED = "damaged-event";
 
@@ -136,7 +136,7 @@ class PlacementAfterLossTest {
   @Test
   void a_recovery_gathers_the_partitions_from_several_survivors() throws IOException {
     try (PlacedJournal journal = new PlacedJournal(2)) {
-      journal.append("a", DAMAGED); // damaged in the logs, so the recovery needs the stores
+      journal.append("a", DAMAGED); // only the stores will keep this event intact
       journal.add("d");
       journal.settle();
       assertThat(journal.onDisk("d")).hasSize(1).doesNotContainAnyElementsOf(journal.onDisk("a"));
@@ -255,8 +255,9 @@ class PlacementAfterLossTest {
   }
 
   /**
-   * Asserts that the new node d never writes to the old group. Before the call, node a must run the
-   * current group, and the stopped nodes b and c must hold a majority of the old group.
+   * Asserts that the new node d never writes to the old group, which a recovered or newly formed
+   * group has replaced. Before the call, node a must run the new group. The nodes b and c must be
+   * stopped, and their disks must still hold a majority of the old group's replicas.
    */
   private static void assertThatOldCopiesServeNoNewNode(PlacedJournal journal) {
     journal.cluster.configure(

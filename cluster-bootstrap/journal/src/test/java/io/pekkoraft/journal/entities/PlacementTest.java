@@ -128,7 +128,7 @@ class PlacementTest {
   }
 
   @Test
-  void a_client_gets_the_status_of_a_partition_that_has_moved_to_unlisted_nodes() {
+  void a_client_gets_the_status_of_a_partition_that_has_moved_to_nodes_outside_its_member_list() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.add("def");
       journal.retire("abc");
@@ -195,7 +195,7 @@ class PlacementTest {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("de");
-      journal.cluster.machine("d").disk().setUsable(0); // only its preallocated log has room
+      journal.cluster.machine("d").disk().setUsable(0); // d can still write its preallocated log
       journal.retire("a");
       journal.cluster.elapse(Duration.ofSeconds(5));
       assertThat(members(journal)).isEqualTo("a, b, c, d (learns)");

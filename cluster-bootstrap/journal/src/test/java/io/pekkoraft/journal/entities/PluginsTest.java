@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class PluginsTest {
   private static final Object UNSERIALIZABLE = new Object();
 
-  /** Stores a positive number as a text. */
+  /** Stores a number as a string, and throws for a negative number. */
   public static final class NumberAdapter implements EventAdapter {
     @Override
     public String manifest(Object event) {
@@ -143,7 +143,7 @@ class PluginsTest {
   }
 
   @Test
-  void a_failed_save_does_not_delete_the_snapshot_with_the_same_number() {
+  void a_failed_save_does_not_delete_the_snapshot_with_the_same_sequence_number() {
     ClassicEntity entity = recover("recovered");
     entity.run(actor -> actor.write("one"));
     expect(entity, "stored 1");
@@ -197,7 +197,7 @@ class PluginsTest {
   }
 
   @Test
-  void an_update_after_a_failed_deletion_does_not_overwrite_another_writer() {
+  void an_update_after_a_failed_deletion_does_not_overwrite_the_state_of_another_writer() {
     Note outdated = entities.note("a", "1");
     entities.await(outdated.append("one"));
     entities.await(entities.note("a", "1").append(" two"));

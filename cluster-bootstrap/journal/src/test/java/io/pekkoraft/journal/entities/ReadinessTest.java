@@ -20,7 +20,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The health check and {@code whenReady} depend on the node's own replicas. */
+/**
+ * A node's health check and {@code whenReady} depend on the partitions that the node itself stores.
+ */
 @Tag("slow")
 class ReadinessTest {
 
@@ -79,7 +81,7 @@ class ReadinessTest {
   }
 
   @Test
-  void the_next_disk_can_be_replaced_as_soon_as_the_previous_node_is_ready() {
+  void disks_can_be_replaced_one_by_one_because_a_wiped_node_is_ready_only_when_it_votes_again() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.settle();
@@ -104,7 +106,7 @@ class ReadinessTest {
       changeLock(entities, new ChangeLock(0, Mode.IMPORT, ""));
       cluster.crash("b");
       cluster.start("b");
-      entities.awaitReady("b"); // an importer makes this call before it resumes
+      entities.awaitReady("b"); // whenReady() must succeed, because an importer waits for it
 
       for (String name : cluster.names()) {
         RaftHealth health = entities.await(cluster.on(name, it -> PekkoRaft.get(it).health()));

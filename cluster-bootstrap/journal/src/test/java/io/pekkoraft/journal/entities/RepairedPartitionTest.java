@@ -146,7 +146,9 @@ class RepairedPartitionTest {
     }
   }
 
-  /** Returns a journal on six nodes, each of which has one partition. */
+  /**
+   * Returns a journal with two partitions on six nodes. Each node has a replica of one partition.
+   */
   private static PlacedJournal spread() {
     PlacedJournal journal = new PlacedJournal(2);
     journal.append("a", "1");
@@ -224,8 +226,8 @@ class RepairedPartitionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ab", "ba"})
-  void the_best_copy_is_taken_whatever_the_order_of_the_directories(String survivors)
-      throws IOException {
+  void a_recovery_uses_the_most_recent_copy_whatever_the_order_of_the_data_directories(
+      String survivors) throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(TWO.processes(5))) {
       ApplicationCluster cluster = entities.cluster();
       append(entities, "a", "1");

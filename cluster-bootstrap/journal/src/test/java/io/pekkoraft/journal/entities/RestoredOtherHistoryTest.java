@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An empty backup is restored, and an entity on node b writes a new first event. Then a later
- * backup is restored, which has a different event with the same sequence number. Node b has no
- * member, and keeps running.
+ * The journal is restored twice while an entity's node b, which has no member, keeps running. After
+ * the restore of an empty backup, the entity writes an event with sequence number 1. The second
+ * restore uses a later backup, which has a different event with that sequence number.
  */
 @Tag("slow")
 class RestoredOtherHistoryTest {

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which backup set a restore chooses, and the warnings and errors that it gives. */
+/**
+ * Tests which backup set a restore chooses, and which warnings and errors the restore gives. A set
+ * is a directory with one backup of each group.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class RestoredSetTest {
@@ -55,7 +58,7 @@ class RestoredSetTest {
       assertThat(BackedUpGroups.of(List.of(backups), Assertions::fail).describe())
           .allMatch(line -> line.contains(right.directory().toString()));
 
-      // Separate backup files, as the schedule of release 0.3.0 writes them.
+      // These backup files belong to no set, like the scheduled backups of release 0.3.0.
       Path single = Files.createDirectory(work.resolve("single"));
       List<Path> files = new ArrayList<>();
       for (String group : GROUPS) {

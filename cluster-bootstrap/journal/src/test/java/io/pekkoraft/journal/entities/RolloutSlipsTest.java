@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Tests an operator's mistakes during an upgrade, or while moving member c to the machine d. At the
- * start of each test, the setting {@code without-features} holds the journal at version 1, and the
+ * start of each test, the setting {@code without-features} keeps the journal at version 1, and the
  * journal contains the event "1".
  */
 @ExtendWith(QuietLog.class)
@@ -58,7 +58,7 @@ class RolloutSlipsTest {
   }
 
   @Test
-  void a_node_that_lacks_the_version_hold_raises_the_version_only_when_it_leads() {
+  void a_node_that_lacks_the_setting_raises_the_journals_version_only_when_it_leads() {
     String leader = entities.leader();
     String forgotten = cluster.others(leader).get(0);
     restart(forgotten, WITHOUT_HOLD);
@@ -71,7 +71,7 @@ class RolloutSlipsTest {
             system -> entities.member(leader).transferLeadership(NodeId.of(forgotten), LIMIT)));
     assertThat(settledVersions()).containsOnly(2);
 
-    restart(forgotten, ""); // Restoring the setting too late must not stop any node.
+    restart(forgotten, ""); // Setting without-features again after the upgrade is harmless.
     assertThat(append(forgotten, "3")).isEqualTo("123");
     assertThat(settledVersions()).containsOnly(2);
   }

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The pods a to d share one configuration, and a rollout waits until each is ready. */
+/**
+ * Simulates Kubernetes rollouts. The pods a to d share one configuration, and a rollout restarts
+ * the next pod only when the previous one is ready.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 @SuppressWarnings("NullAway.Init") // each test starts the pods with its own settings
@@ -206,7 +209,7 @@ class RolloutTest {
     assertThat(unready("abcd")).isEmpty();
   }
 
-  /** Minutes may pass between the first start and {@code raft init}. */
+  /** An operator may notice a mistake between the first start and {@code raft init}. */
   @Test
   void the_member_list_can_be_corrected_before_the_groups_are_formed() {
     start(INCLUDE + PLACED + list("abcd"));

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests when the schedule writes a backup set, and how it reports that it cannot. */
+/**
+ * Tests when the backup schedule writes a set, which is a directory with one backup of each group.
+ * It also tests how the schedule reports that it cannot write a set.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ScheduledSetsTest {

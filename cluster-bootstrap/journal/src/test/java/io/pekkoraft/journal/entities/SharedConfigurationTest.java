@@ -44,7 +44,7 @@ class SharedConfigurationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {UNPLACED, PLACED})
-  void scaling_in_either_direction_changes_no_member(String settings) {
+  void scaling_the_pods_up_or_down_does_not_change_the_members_of_any_group(String settings) {
     startThree(settings);
     Configuration before = members("coordination");
     SteadyDiaries writer = write("a");
@@ -59,7 +59,7 @@ class SharedConfigurationTest {
     each("def").forEach(cluster::crash);
     assertWritesSucceed(writer);
 
-    // Scaling below the number of listed members causes only a temporary outage.
+    // Scaling to fewer pods than pekko-raft.node.members lists causes only a temporary outage.
     each("bc").forEach(cluster::terminate);
     cluster.elapse(Duration.ofSeconds(30));
     each("bc").forEach(cluster::start);
@@ -85,7 +85,7 @@ class SharedConfigurationTest {
     SteadyDiaries newList = write("f");
     roll("e");
     assertThat(members("coordination").describe())
-        .as("a listed pod is already a voter when it becomes ready")
+        .as("a pod in the member list is already a voter when it becomes ready")
         .isEqualTo("a, b, c, e");
     roll("dcb");
     assertWritesSucceed(oldList);

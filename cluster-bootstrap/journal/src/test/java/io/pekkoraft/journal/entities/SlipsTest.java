@@ -116,7 +116,8 @@ class SlipsTest {
   }
 
   @Test
-  void deleting_the_refusal_file_has_no_effect_while_the_others_still_work() throws IOException {
+  void deleting_the_file_that_records_a_refused_start_has_no_effect_while_the_others_still_work()
+      throws IOException {
     restore("c");
     assertIsRefused("c");
     cluster.crash("c");
@@ -129,7 +130,10 @@ class SlipsTest {
     assertThat(append("a", "3")).containsOnly("123");
   }
 
-  /** A rebuilt machine may first have a wrong certificate, or wrong addresses in its list. */
+  /**
+   * At its first start, a rebuilt machine may be unable to reach the others, because it has a wrong
+   * certificate or wrong addresses in its member list.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void a_restored_node_that_reaches_the_others_only_at_its_second_start_then_refuses_to_run(
@@ -152,7 +156,7 @@ class SlipsTest {
   }
 
   @Test
-  void a_restored_node_removes_its_restore_mark_once_another_node_has_joined_it()
+  void the_file_that_marks_a_node_as_restored_is_removed_once_another_node_has_joined()
       throws IOException {
     cluster.names().forEach(cluster::crash);
     tools.restore("a", backups);
@@ -247,7 +251,8 @@ class SlipsTest {
   }
 
   @Test
-  void a_restore_mark_left_by_an_older_release_does_not_stop_a_member() throws IOException {
+  void a_member_starts_although_an_older_release_has_left_the_file_that_marks_it_as_restored()
+      throws IOException {
     cluster.crash("c");
     Path data = tools.export("c");
     Files.createFile(data.resolve(RestoreMark.NAME));

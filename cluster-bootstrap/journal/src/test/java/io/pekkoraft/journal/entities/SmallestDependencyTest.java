@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class SmallestDependencyTest {
-  /** Matches the test libraries that neither the core nor the journal depends on. */
+  /**
+   * Matches the libraries on the test class path that neither the core nor the journal requires.
+   */
   private static final String OPTIONAL =
       "(testkit|sharding|management|discovery|projection|jdbc|jackson|micrometer|-tests)[^/]*$"
           + "|/testkit/target/classes$|/core/target/test-classes$";
@@ -63,7 +65,10 @@ class SmallestDependencyTest {
     assertThat(run(OPTIONAL, "journal")).contains("journal replied [tea]");
   }
 
-  /** Starts a sole member with each named file in turn, and prints the result of one write. */
+  /**
+   * For each configuration file named in the arguments, starts a group of one member and prints the
+   * result of one write.
+   */
   static final class Application {
     private static final String CONFIG =
         """

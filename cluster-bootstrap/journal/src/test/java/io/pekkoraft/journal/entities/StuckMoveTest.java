@@ -24,7 +24,7 @@ class StuckMoveTest {
       journal.append("a", "1");
       journal.add("de");
       List<MeterRegistry> registries = each("bcde").stream().map(id -> bind(journal, id)).toList();
-      journal.cluster.machine("d").disk().setUsable(0); // its log still has room
+      journal.cluster.machine("d").disk().setUsable(0); // its preallocated log still has room
       journal.cluster.crash("a");
       journal.retire("a");
 

@@ -36,7 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests {@code pekko-raft-test.conf} and {@code pekko-raft-dev.conf} on top of a production
- * configuration. The carts sample uses them with Pekko's test kits for persistence.
+ * configuration. Their use with Pekko's test kits for persistence is covered by the example project
+ * {@code carts}.
  */
 class TestAndDevIncludesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -86,7 +86,7 @@ class UnavailableMemberTest {
 
   @Test
   void a_member_that_has_stopped_applying_is_avoided() {
-    for (int round = 0; round < 4; round++) { // a store is replaced only three times
+    for (int round = 0; round < 4; round++) { // a member replaces its store at most three times
       entities.awaitReady(node);
       entities.await(entities.diary(node, "other").append("x"));
       entities.commit(node);

@@ -6,7 +6,10 @@ import io.pekkoraft.journal.JournalVersions;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import org.junit.jupiter.api.Test;
 
-/** The node c has turned {@code fence-by-recovery} off. */
+/**
+ * Node c has {@code fence-by-recovery} off, so an entity that recovers there does not become the
+ * owner of its persistence id.
+ */
 class WithoutFenceTest {
   @Test
   void an_entity_saves_a_snapshot_although_another_node_still_owns_its_persistence_id() {

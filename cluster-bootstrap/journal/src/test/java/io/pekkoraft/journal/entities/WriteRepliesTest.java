@@ -8,7 +8,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Replies to writes need few threads, and still follow the settings of Pekko's journal actor. */
+/**
+ * Replies to writes normally bypass Pekko's journal actor, which saves a change of threads. That
+ * actor's settings for the circuit breaker and for the order of replies must still take effect.
+ */
 @Tag("pekko-internals")
 @Tag("slow")
 class WriteRepliesTest {

@@ -30,7 +30,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Runs the journal in an {@link Applier}. The tests decide when its background tasks run. */
+/**
+ * Runs the journal's state machine in an {@link Applier}. The tests decide when its background
+ * tasks run. These tasks are reads, and commits that make the store durable.
+ */
 class BackgroundWorkTest {
   private final MachineUnderTest journal = new MachineUnderTest(4);
   private final Witness adapter =
@@ -56,7 +59,7 @@ class BackgroundWorkTest {
     append(1);
     assertThat(applier.takeSnapshot(commits::add)).isNull();
     assertThat(applier.storedIndex())
-        .as("the commit has begun, so it is too late to skip the command")
+        .as("the commit has begun to store the command, so it is too late to skip the command")
         .isEqualTo(1);
     append(2);
     assertThat(commits.get(0).get()).isEqualTo(new NodeCommand.SnapshotTaken(1, "", 0, ""));
@@ -95,7 +98,7 @@ class BackgroundWorkTest {
   }
 
   @Test
-  void open_store_views_are_limited_and_all_reads_end_before_the_state_is_replaced()
+  void the_number_of_open_store_views_is_limited_and_all_reads_end_before_the_state_is_replaced()
       throws IOException {
     append(1);
     List<Read> all = new ArrayList<>();
@@ -116,7 +119,7 @@ class BackgroundWorkTest {
   }
 
   @Test
-  void caught_up_and_malformed_queries_need_no_store_view() {
+  void a_query_needs_no_store_view_if_it_has_no_new_events_or_is_malformed() {
     append(1);
     long stamp = journal.eventsOf("id", 1).get(0).stamp();
     append(2);

@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The journal's formats, field by field. These bytes must never change. */
+/** Checks the journal's binary formats, field by field. The expected bytes must never change. */
 class JournalBytesTest {
   private static final String ID = "03 617c62 "; // "a|b", in slice 903
   private static final String VALUE = "07 016d 0178 ";
@@ -184,7 +184,7 @@ class JournalBytesTest {
   }
 
   @Test
-  void a_close_operation_has_these_bytes_and_never_sets_the_clock_back() {
+  void the_operation_that_advances_the_clock_has_these_bytes_and_never_sets_the_clock_back() {
     String close = "0c 07 28636c6f636b29 ";
     assertThat(new JournalOperation.Close(0x1000).encode()).isEqualTo(bytes(close + "L1000"));
 

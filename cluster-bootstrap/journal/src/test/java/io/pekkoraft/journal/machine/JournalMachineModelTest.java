@@ -44,11 +44,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two processes, with clocks an hour apart, write to the same ids. Their commands arrive late, out
- * of order and several times. One member is compared with {@link JournalModel}. A second member has
- * a smaller cache, and its store is randomly committed, rolled back and restored. Its state must
- * stay equal to that of the first member. Both members begin in version 1, and change to version 2
- * at a random step.
+ * Two processes, with clocks an hour apart, write to the same persistence ids. Their commands
+ * arrive late, out of order and several times. One member is compared with {@link JournalModel}. A
+ * second member has a smaller cache, and its store is randomly committed, rolled back and restored.
+ * Its state must stay equal to that of the first member. Both members begin in version 1, and
+ * change to version 2 at a random step.
  */
 @Tag("slow")
 class JournalMachineModelTest {
@@ -98,7 +98,7 @@ class JournalMachineModelTest {
 
     private long offset;
 
-    /** The length of the log at the change to version 2. */
+    /** The length of the log at the moment when the members change to version 2. */
     private int upgradedAt = Integer.MAX_VALUE;
 
     Run(long seed, OrderedStore store) {

@@ -113,7 +113,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void an_entity_from_before_a_restore_can_neither_save_snapshots_nor_delete() {
+  void an_entity_from_before_a_restore_can_neither_save_snapshots_nor_delete_anything() {
     journal.applyAll(A, new Open(ID, 1), write(2, 0, 1, 2), save(3, 1, 0));
     journal.epochCount = 10;
     assertThat(
@@ -292,7 +292,8 @@ class JournalMachineTest {
   }
 
   @Test
-  void abandoned_parts_are_removed_and_a_late_part_does_not_harm_a_stored_snapshot() {
+  void
+      the_parts_of_abandoned_uploads_are_removed_and_a_late_part_does_not_harm_a_stored_snapshot() {
     journal.applyAll(A, part(1, 0), save(1, 5, 1));
     journal.apply(B, save(9, 4, 0));
     journal.apply(A, part(1, 0));
@@ -417,8 +418,9 @@ class JournalMachineTest {
   }
 
   /**
-   * The log belongs to an application's group that has the journal's name. If the member continued,
-   * its next store commit would discard that log.
+   * An application's group had the same name as the journal, and its log is still in the data
+   * directory. If the journal's member ran on that log, it would discard the entries at its next
+   * store commit.
    */
   @Test
   void the_log_of_another_group_with_the_same_name_stops_the_member() {

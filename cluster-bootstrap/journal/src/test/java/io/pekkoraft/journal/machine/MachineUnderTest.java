@@ -128,7 +128,10 @@ final class MachineUnderTest {
     return eventsOf(id, 3).stream().map(stamped -> stamped.event().sequenceNr()).toList();
   }
 
-  /** Returns the parts of the newest selected snapshot as text, joined by spaces. */
+  /**
+   * Finds the newest snapshot that matches the criteria, and returns its parts as text, joined by
+   * spaces.
+   */
   @Nullable String snapshotOf(String id, SnapshotCriteria criteria) {
     JournalPage<Map.Entry<SnapshotHeader, byte[]>> page =
         page(
@@ -147,7 +150,7 @@ final class MachineUnderTest {
     return String.join(" ", parts);
   }
 
-  /** Returns the first letter of each key in the store. */
+  /** Returns the first letter of each key in the store. That letter tells the kind of the key. */
   String keyKinds() {
     machine.capture().close();
     StringBuilder kinds = new StringBuilder();

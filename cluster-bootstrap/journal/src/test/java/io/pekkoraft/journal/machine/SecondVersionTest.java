@@ -41,7 +41,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how version 2 of the journal's state machine differs from version 1. */
+/**
+ * Tests how version 2 of the journal's state machine differs from version 1. In version 2, each
+ * voter regularly reports its time of day and whether its disk is low on space. A partition also
+ * records each offset gap: a range of query offsets that a restore or an import has made invalid.
+ */
 class SecondVersionTest {
   private static final String ID = "cart|1";
   private static final long SECOND = 1_000_000;
@@ -102,7 +106,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void deleting_all_snapshots_of_an_id_removes_its_unfinished_uploads_and_all_from_version_1()
+  void deleting_all_snapshots_of_an_id_removes_its_unfinished_uploads_and_all_version_1_uploads()
       throws IOException {
     byte[] part = {'p'};
     journal.machine.useVersion(1);
@@ -215,7 +219,8 @@ class SecondVersionTest {
   }
 
   @Test
-  void one_wrong_clock_among_three_moves_the_time_by_a_minute_at_most() throws IOException {
+  void one_wrong_clock_among_three_moves_the_partitions_time_by_a_minute_at_most()
+      throws IOException {
     report("a", NOW + YEAR, false);
     report("b", NOW, false);
     assertThat(clock()).as("reports alone do not advance the clock").isZero();

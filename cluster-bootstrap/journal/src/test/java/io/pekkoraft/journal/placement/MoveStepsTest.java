@@ -89,7 +89,7 @@ class MoveStepsTest {
   }
 
   @Test
-  void only_a_current_leader_of_the_same_epoch_can_prove_a_removal() {
+  void only_a_current_leader_of_the_same_epoch_can_prove_that_a_replica_was_removed() {
     RaftStatus own = status(D, Role.FOLLOWER, 1, 5, voters("abd"), "");
     assertThat(RemovalCheck.excludes(leader(voters("abc"), ""), own, true)).isTrue();
     assertThat(
@@ -174,7 +174,7 @@ class MoveStepsTest {
   }
 
   @Test
-  void a_move_that_never_starts_is_replaced_but_a_slow_one_is_not() {
+  void a_move_that_never_starts_is_given_up_for_another_but_a_slow_move_is_not() {
     Planner planner = new Planner(1);
     PlacementTable table = planner.plan(TABLE, answering("abcd"), 0);
     assertThat(planner.plan(table, answering("abcd"), 0).move()).hasToString("p from a to d");
@@ -207,7 +207,7 @@ class MoveStepsTest {
   }
 
   @Test
-  void a_slow_move_continues_until_a_repair_is_needed() {
+  void a_slow_move_continues_until_a_retired_node_makes_another_move_more_urgent() {
     Planner planner = new Planner(1);
     List<MemberProgress> all = answering("abcd");
     PlacementTable table = planner.plan(TABLE, all, 0);

@@ -195,7 +195,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void large_values_are_truncated_and_end_their_page() {
+  void large_values_are_truncated_and_make_the_page_end_early() {
     IntStream.range(0, 4).forEach(i -> snapshot("Large|1", i, "x".repeat(600_000)));
     snapshot("Large|1", 4, "x".repeat(9 << 20));
 

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A reader stores its offset externally, so the offset survives a restore of the journal. */
+/**
+ * A reader stores its query offset outside the journal. After a restore, that offset may point to
+ * an event that the journal has lost.
+ */
 @ExtendWith(QuietLog.class)
 @ParameterizedClass(name = "{0} partitions, offsets = {1}")
 @CsvSource({"1, sequence", "4, sequence", "4, timestamp"})

@@ -201,7 +201,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void an_offset_is_refused_only_if_no_partition_has_reached_it() {
+  void an_offset_is_refused_only_if_it_is_ahead_of_the_clocks_of_all_partitions() {
     storeAhead(0, "ahead");
     Offset ahead =
         world.all("b", journal.currentEventsBySlices("Order", 0, 255, noOffset())).get(0).offset();

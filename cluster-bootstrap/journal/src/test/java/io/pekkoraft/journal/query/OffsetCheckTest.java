@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how a query validates its offset after a restore, and which partitions the check needs. */
+/**
+ * Tests how a query validates its offset after a restore, and which partitions must be available
+ * for that check. A lost offset is the offset of an event that the restore has discarded.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class OffsetCheckTest {
@@ -93,8 +96,8 @@ class OffsetCheckTest {
       List<Path> backups = backUp(world, 1);
       Offset lost = store(world, FIRST, "lost");
       restore(world, backups);
-      // With one partition, a client of release 0.3.0 sends its first command at once, without an
-      // epoch.
+      // If the journal has one partition, a client of release 0.3.0 sends its first command before
+      // it knows the group's epoch. This client does the same.
       world.ask(
           "a",
           system ->

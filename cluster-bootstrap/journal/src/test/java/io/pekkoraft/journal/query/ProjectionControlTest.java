@@ -202,7 +202,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_pause_outlasts_a_restart_and_repeats_no_event() {
+  void a_pause_outlasts_a_restart_and_causes_no_event_to_be_handled_twice() {
     store("1");
     spawn();
     pause();
@@ -223,7 +223,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_pause_waits_for_a_slow_handler_and_repeats_no_event() {
+  void a_pause_waits_for_a_slow_handler_and_causes_no_event_to_be_handled_twice() {
     store("1", "slow", "3");
     spawn();
     CompletionStage<Done> paused = beginPause();
@@ -351,7 +351,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void without_creation_times_the_lag_gauge_has_a_value_until_the_projection_stops() {
+  void the_lag_gauge_has_a_value_until_the_projection_stops_even_if_events_have_no_creation_time() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     cluster.machine("b").run(() -> RaftMetrics.bind(cluster.system("b"), registry));
     source = ProjectionControlTest::bufferedWithoutTimes;
@@ -369,7 +369,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_projection_resumes_even_if_it_missed_the_notification() {
+  void a_paused_projection_resumes_even_if_it_missed_the_notification_to_resume() {
     store("1");
     spawn();
     pause();

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The application starts too early, and runs queries while an import locks four partitions. */
+/**
+ * The application starts too early, and runs queries while an import locks four partitions. An old
+ * offset is an offset from the former journal, whose events are being imported.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class QueriesDuringImportTest {
@@ -100,8 +103,9 @@ class QueriesDuringImportTest {
   @Test
   void an_import_is_refused_after_a_query_has_advanced_the_clock_of_a_partition() {
     migrate(0, new ChangeLock(0, Mode.IMPORT, ""));
-    // The lock rejects this entity's recovery, but the command still advances the partition's
-    // clock. The query's offset is then no longer beyond the journal's end, so it is accepted.
+    // The import lock rejects this entity's recovery, but the rejected command still advances the
+    // clock of partition 0. The offset of the query below is then no longer beyond the journal's
+    // end, so the query is accepted and advances the clock of partition 3.
     CompletionStage<Long> recovery =
         world.cluster.on("a", system -> QueryCluster.client(system).open(idIn(0)));
     assertThat(world.failureOf(recovery)).hasMessageContaining("locked");

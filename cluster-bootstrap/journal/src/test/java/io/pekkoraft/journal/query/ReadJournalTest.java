@@ -148,7 +148,7 @@ class ReadJournalTest {
   }
 
   @Test
-  void a_live_query_gets_a_new_event_at_once_with_or_without_a_member() {
+  void a_live_query_gets_a_new_event_at_once_whether_or_not_its_node_has_a_member() {
     List<Running<EventEnvelope>> streams = new ArrayList<>();
     for (String at : world.cluster.names()) {
       streams.add(world.run(at, world.journal(at).eventsByTag("pushed", noOffset())));
@@ -201,7 +201,7 @@ class ReadJournalTest {
   }
 
   @Test
-  void a_reader_that_stops_inside_a_split_event_misses_no_part_of_it() {
+  void a_reader_that_resumes_inside_an_event_that_an_adapter_has_split_misses_no_part_of_it() {
     List<SerializedValue> stored =
         List.of("one", "two three four", "", "five").stream().map(world::serialize).toList();
     world.store("split", "split", "words", null, stored);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Three nodes with two partitions, and clocks that differ. Node b stores the events. */
+/**
+ * Tests the order and the times of events when the clocks of three nodes differ. The journal has
+ * two partitions, and {@code world.store} writes from node b.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class StampsAndClocksTest {

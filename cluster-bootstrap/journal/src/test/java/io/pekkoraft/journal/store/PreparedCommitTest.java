@@ -103,7 +103,8 @@ class PreparedCommitTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
-  void a_damaged_manifest_does_not_replace_the_last_commit(int offsetInRecord) throws IOException {
+  void a_commit_with_a_damaged_manifest_fails_and_the_previous_commit_stays_intact(
+      int offsetInRecord) throws IOException {
     try (RocksStore store = RocksStore.open(directory, SMALL);
         var manifests = Files.newDirectoryStream(directory.resolve("work"), "MANIFEST-*")) {
       Path manifest = manifests.iterator().next();
@@ -122,7 +123,7 @@ class PreparedCommitTest {
   }
 
   @Test
-  void a_checkpoint_fails_if_its_files_contain_later_writes() throws Exception {
+  void a_checkpoint_fails_if_its_files_contain_writes_made_after_it_was_taken() throws Exception {
     RocksLibrary.load();
     try (RocksDB rocks = RocksDB.open(directory.resolve("work").toString())) {
       rocks.put(PLACE, PLACE);
