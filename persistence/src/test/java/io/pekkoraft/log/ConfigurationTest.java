@@ -14,7 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigurationTest {
 
-  /** Tries every assignment of the values 0 to 4 to the voters. */
+  /**
+   * Gives each voter a value from 0 to 4, in every combination, and checks the highest value that a
+   * majority has reached.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
   void the_majority_value_matches_a_naive_count(int size) {

@@ -43,7 +43,7 @@ class GroupSuccessorTest {
   }
 
   @Test
-  void the_later_successor_wins_across_the_time_wraparound_in_2038() {
+  void the_later_successor_wins_even_after_32_bit_timestamps_wrap_around_in_2038() {
     for (int i = 0; i < 1_000; i++) {
       GroupIdentity formed = formed();
       GroupIdentity before = formed.successor(Instant.parse("2038-01-01T00:00:00Z"), true);

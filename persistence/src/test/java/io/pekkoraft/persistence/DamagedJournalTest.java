@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a member's own journal, which stores its log, is refused if it has a corrupt event.
+ * Tests that a member refuses to use its own journal, which stores its log, if an event in the
+ * journal is corrupt.
  */
 @Tag("slow")
 class DamagedJournalTest {
@@ -59,8 +60,9 @@ class DamagedJournalTest {
   }
 
   /**
-   * A leader reads old entries for a lagging follower. If a failed read were ignored, an idle
-   * leader would never notice the damage, and the follower would keep waiting.
+   * A leader reads old entries from the journal to send them to a lagging follower. If a failed
+   * read were ignored, an idle leader would never notice the damage, and the follower would keep
+   * waiting.
    */
   @Test
   void damage_found_during_a_read_fails_the_journal() throws Exception {
@@ -95,7 +97,7 @@ class DamagedJournalTest {
     for (int i = 0; i < number; i++) {
       at = text.indexOf("pekko-raft|shop|orders|a", at + 1);
     }
-    at += 24 + 4; // the writer's UUID, after the id and the manifest
+    at += 24 + 4; // skips the persistence id and the manifest, to reach the writer's UUID
     try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
       file.seek(at);
       file.write(bytes[at] ^ 1);

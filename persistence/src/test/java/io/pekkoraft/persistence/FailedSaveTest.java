@@ -95,7 +95,7 @@ class FailedSaveTest extends PluginContract {
   }
 
   @Test
-  void a_failed_save_does_not_delete_an_immediate_retry() {
+  void a_failed_save_does_not_delete_a_snapshot_that_is_saved_right_after_it() {
     ActorRef keeper = keeperWithSnapshot();
     for (int i = 0; i < 20; i++) {
       keeper.tell(new Save(TOO_LARGE), ActorRef.noSender());

@@ -30,10 +30,11 @@ class JournalCompactionTest extends JournalActorFixture {
       throws InterruptedException {
     Opened first = founded();
     List<LogBatch> batches = writeTen(first);
-    // Sequence numbers 2 to 11 hold the entries 1 to 10.
+    // The events with the sequence numbers 2 to 11 hold the log entries 1 to 10.
     SnapshotDescriptor snapshot = snapshotAt(4);
     first.compact(snapshot);
-    // The callback comes before the deletion, so wait for the deletion before stopping.
+    // The journal reports the compaction before it deletes the events, so wait for the deletion
+    // before reopening the journal.
     awaitEvents(6, 7, 8, 9, 10, 11);
 
     RecoveredLog recovered = (RecoveredLog) reopen(false).next();
@@ -99,7 +100,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void a_member_that_needs_readmission_is_refused_after_a_snapshot_too()
+  void a_journal_marked_as_needing_readmission_is_still_refused_after_a_compaction()
       throws InterruptedException {
     Opened first = founded();
     HardState lost = new HardState(1, null).inNeedOfReadmission();
@@ -211,8 +212,8 @@ class JournalCompactionTest extends JournalActorFixture {
     assertThat(disk.sequenceNrs()).hasSize(12);
 
     Files.delete(snapshots);
-    // The first save may have been delayed until after the file was deleted, and then succeeds. So
-    // any of the three snapshots can be reported first.
+    // Saving the first descriptor may have been delayed until the blocking file was deleted. In
+    // that case the save succeeds, so any of the three snapshots can be reported first.
     first.journal.compact(snapshotAt(6));
     first.journal.compact(snapshotAt(7));
     Object told = first.next();
@@ -222,7 +223,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void recovery_unloads_commands_that_do_not_fit_into_the_heap() throws Exception {
+  void recovery_leaves_commands_on_disk_if_they_do_not_fit_into_the_heap() throws Exception {
     Opened opened = founded();
     for (int tens = 0; tens < 7; tens++) {
       writeTen(opened);
@@ -239,9 +240,9 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void recovery_unloads_the_commands_after_a_large_snapshot() throws Exception {
+  void recovery_leaves_the_commands_that_follow_a_large_snapshot_on_disk() throws Exception {
     Opened opened = founded();
-    for (int tens = 0; tens < 7; tens++) { // more events than one step of the replay reads
+    for (int tens = 0; tens < 7; tens++) { // so many events that the replay needs several steps
       writeTen(opened);
     }
     opened.compact(snapshotAt(4));

@@ -4,7 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/** Runs the journal contract with direct replies off, so that Pekko answers the write requests. */
+/**
+ * Runs the tests of {@link JournalContractTest} with the setting {@code direct-replies} off. Write
+ * requests are then answered by Pekko's journal actor, and not directly by the plug-in.
+ */
 @Tag("slow")
 class JournalContractByPekkosRepliesTest extends JournalContractTest {
   @Override

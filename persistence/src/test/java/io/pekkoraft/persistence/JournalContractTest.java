@@ -34,7 +34,7 @@ import scala.jdk.javaapi.OptionConverters;
 
 /**
  * Tests the journal plug-in against Pekko's journal protocol, and against the additional needs of a
- * Raft log. It replaces Pekko's TCK, which requires another test engine.
+ * Raft log. This class is used instead of Pekko's compatibility kit (TCK), which needs ScalaTest.
  */
 @Tag("slow")
 class JournalContractTest extends PluginContract {
@@ -218,7 +218,7 @@ class JournalContractTest extends PluginContract {
 
   @ParameterizedTest
   @CsvSource({"0, 1", "1, 2", "3, 4", "5, 6", "9, 6", "9223372036854775807, 6"})
-  void deleted_events_are_gone_and_the_highest_number_stays(long to, long first) {
+  void deleted_events_are_gone_and_the_highest_sequence_number_stays(long to, long first) {
     write(ID, 1, 5);
     write("other", 1, 2);
     delete(ID, to);

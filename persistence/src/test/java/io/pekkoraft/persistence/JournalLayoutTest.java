@@ -158,7 +158,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void mutated_records_are_rejected_as_malformed_with_bounded_allocation() {
+  void mutated_records_are_rejected_as_malformed_without_allocating_much_memory() {
     List<byte[]> records = new ArrayList<>();
     RandomJournal journal = new RandomJournal(3);
     for (int i = 0; i < 60; i++) {
@@ -166,7 +166,8 @@ class JournalLayoutTest {
     }
     examples().values().forEach(value -> records.add(serializer.toBinary(value)));
 
-    // The first run loads the classes, so that the second run measures only decoding.
+    // The first run loads the classes, so that the second run measures only the memory that
+    // decoding allocates.
     readMutations(records, Long.MAX_VALUE);
     readMutations(records, 8192);
   }
@@ -389,7 +390,7 @@ class JournalLayoutTest {
         "00ffabcd");
   }
 
-  /** A no-op of term 1, then two commands, the second one in term 2. */
+  /** Returns a no-op and a command of term 1, followed by a command of term 2. */
   private static List<LogEntry> mixed() {
     LogEntry one = LogEntry.following(ChainHash.EMPTY, 1, 1, LogEntry.Kind.NO_OP, new byte[0]);
     LogEntry two = LogEntry.following(one.hash(), 2, 1, LogEntry.Kind.COMMAND, ascii("put x 1"));

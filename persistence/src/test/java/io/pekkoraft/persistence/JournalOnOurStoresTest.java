@@ -64,7 +64,10 @@ class JournalOnOurStoresTest {
     assertThat(compactions).isGreaterThan(5);
   }
 
-  /** Waits until a batch is durable, and returns the index of the last acknowledged compaction. */
+  /**
+   * Waits until a batch is durable, and returns the snapshot index of the last acknowledged
+   * compaction.
+   */
   private long awaitPersisted(RecordingListener node, long ticket, long keptBefore)
       throws InterruptedException {
     long kept = keptBefore;

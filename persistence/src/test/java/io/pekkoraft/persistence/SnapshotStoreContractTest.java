@@ -21,7 +21,7 @@ import scala.jdk.javaapi.OptionConverters;
 
 /**
  * Tests that the snapshot store follows Pekko's snapshot protocol and meets the additional needs of
- * a Raft log. This class replaces Pekko's TCK, which requires another test engine.
+ * a Raft log. This class is used instead of Pekko's compatibility kit (TCK), which needs ScalaTest.
  */
 @Tag("slow")
 class SnapshotStoreContractTest extends PluginContract {
@@ -185,7 +185,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_deletion_with_an_earlier_timestamp_deletes_nothing() {
+  void a_deletion_keeps_snapshots_that_are_newer_than_its_timestamp() {
     List<SnapshotMetadata> saved = saveFive();
     SnapshotMetadata third = saved.get(2);
     delete(SnapshotSelectionCriteria.create(5, saved.get(0).timestamp() - 1));

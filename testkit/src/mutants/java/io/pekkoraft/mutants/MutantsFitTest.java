@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that each mutant of this module still applies, without compiling or running it. */
+/**
+ * A {@link Mutant} is a patch that puts a deliberate bug into the source. Checks that each mutant
+ * of this module can still be applied to the source, without compiling or running the result.
+ */
 class MutantsFitTest {
   private interface Check {
     void verify(Mutant mutant) throws IOException;

@@ -19,14 +19,19 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Checks that every {@link Mutant} of this module is found, either by a seeded random test or by
- * the tests that the mutant names (its searches). The options are:
+ * A {@link Mutant} is a patch that puts a deliberate bug into the source. Checks that every mutant
+ * of this module is found, which means that it makes a test fail. That test is either a seeded
+ * random test, or one of the tests that the mutant names, which are called its <em>searches</em>.
+ * The options are:
  *
  * <ul>
- *   <li>{@code -Draft.mutants.record=true}: refreshes the {@link SeedCache}
- *   <li>{@code -Draft.mutants.only=M06,P1}: only the mutants whose ids begin with one of these
+ *   <li>{@code -Draft.mutants.record=true}: records in the {@link SeedCache} which seed found each
+ *       mutant
+ *   <li>{@code -Draft.mutants.only=M06,P1}: runs only the mutants whose ids begin with one of these
+ *       prefixes
  *   <li>{@code -Draft.mutants.seeds=N}: the last seed to try, in place of {@link Trial#lastSeed}
- *   <li>{@code -Draft.mutants=afresh}: ignores the cache, and checks how soon mutants are found
+ *   <li>{@code -Draft.mutants=afresh}: ignores the cache, and checks how many seeds it takes to
+ *       find each mutant
  *   <li>{@code -Draft.threads=N}: how many mutants run at a time
  * </ul>
  */

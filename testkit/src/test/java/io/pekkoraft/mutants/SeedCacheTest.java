@@ -18,7 +18,8 @@ class SeedCacheTest {
   }
 
   @Test
-  void the_recorded_seed_comes_first_and_a_bounded_search_follows() throws IOException {
+  void the_recorded_seed_is_tried_first_and_then_the_other_seeds_up_to_the_limit()
+      throws IOException {
     assertThat(new SeedCache(file, false).candidates("A", 3)).containsExactly(1L, 2L, 3L);
     Files.writeString(file, "A\t2\n");
     assertThat(new SeedCache(file, false).candidates("A", 3)).containsExactly(2L, 1L, 3L);

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A failing run is shrunk to a readable size, and still fails in the same way. */
+/**
+ * Tests that a failing simulation run is shrunk to a run that is short enough to read, and that
+ * still fails in the same way.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("mutants")
 class ShrinkerTest {

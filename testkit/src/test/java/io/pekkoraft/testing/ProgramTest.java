@@ -88,7 +88,7 @@ class ProgramTest {
   }
 
   @Test
-  void the_checkout_is_found() {
+  void paths_are_resolved_against_the_root_of_the_repository() {
     assertThat(Files.isRegularFile(Checkout.file("testkit/pom.xml"))).isTrue();
   }
 

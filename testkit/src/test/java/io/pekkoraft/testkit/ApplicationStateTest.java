@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that the simulator detects and reports bugs in an application's state machine. */
 @Tag("slow")
 class ApplicationStateTest {
-  /** The log limits are small, so that snapshots are taken. */
+  /** The limits on the size of the log are small, so that the members take snapshots. */
   private static final NodeSettings SETTINGS =
       new NodeSettings(
           Duration.ofMillis(100),
@@ -315,7 +315,7 @@ class ApplicationStateTest {
   }
 
   @Test
-  void an_exception_in_apply_does_not_fail_the_run_if_an_alarm_is_expected() {
+  void an_exception_in_apply_does_not_fail_the_run_if_the_test_has_called_expect_alarm() {
     Cluster cluster =
         RaftTestKit.of(
                 () ->

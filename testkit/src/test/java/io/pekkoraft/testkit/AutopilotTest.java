@@ -128,7 +128,7 @@ class AutopilotTest {
   }
 
   @Test
-  void a_short_absence_changes_nothing() {
+  void a_short_absence_of_a_voter_does_not_change_the_membership() {
     Cluster cluster = cluster(replacing());
     String leader = awaitStandby(cluster);
     Configuration before = cluster.configuration();

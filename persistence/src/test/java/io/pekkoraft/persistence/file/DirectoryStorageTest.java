@@ -123,7 +123,7 @@ class DirectoryStorageTest {
   }
 
   @Test
-  void a_directory_has_one_owner_in_a_process() throws IOException {
+  void a_directory_cannot_be_opened_twice_in_one_process() throws IOException {
     Storage first = DirectoryStorage.open(directory());
     assertThatThrownBy(() -> DirectoryStorage.open(directory().resolve("../two")))
         .isInstanceOf(DirectoryInUseException.class)
@@ -134,7 +134,7 @@ class DirectoryStorageTest {
   }
 
   @Test
-  void a_directory_has_one_owner_on_the_machine() throws IOException, InterruptedException {
+  void another_process_cannot_open_a_directory_in_use() throws IOException, InterruptedException {
     Storage first = DirectoryStorage.open(directory());
     assertThatThrownBy(() -> DirectoryStorage.open(directory()))
         .isInstanceOf(DirectoryInUseException.class);
@@ -188,7 +188,10 @@ class DirectoryStorageTest {
     }
   }
 
-  /** A shared lock needs no permission to write, so a copy on a read-only medium can be read. */
+  /**
+   * Readers take a shared lock, which needs no write permission. They can therefore read a copy of
+   * the directory on a read-only medium.
+   */
   @Test
   void readers_share_the_lock_and_exclude_writers() throws IOException, InterruptedException {
     DirectoryStorage.open(directory()).close();
@@ -204,7 +207,7 @@ class DirectoryStorageTest {
   }
 
   @Test
-  void names_stay_within_the_directory() throws IOException {
+  void reserved_file_names_and_paths_outside_the_directory_are_refused() throws IOException {
     try (Storage storage = DirectoryStorage.open(directory())) {
       for (String name : new String[] {"../x", "a/b", "..", ".", "", "/etc/passwd", "lock"}) {
         assertThatThrownBy(() -> storage.delete(name))

@@ -15,7 +15,7 @@ class TransientIoExceptionTest {
   @TempDir Path directory;
 
   @Test
-  void a_refused_write_or_open_is_transient_whatever_its_message() throws IOException {
+  void an_os_error_on_writing_or_opening_is_transient_whatever_its_message() throws IOException {
     Pipe pipe = Pipe.open();
     pipe.source().close();
     try (Pipe.SinkChannel sink = pipe.sink()) {

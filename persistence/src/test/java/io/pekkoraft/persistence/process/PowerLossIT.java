@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests power loss and full disks on real file systems. Needs root, {@code mkfs.ext4}, {@code
- * mkfs.btrfs} and {@code python3}: {@code mvn -pl persistence -am verify -Dit.test=PowerLossIT
- * -Dtest=None}.
+ * Tests power loss and full disks on real file systems. It needs root privileges, {@code
+ * mkfs.ext4}, {@code mkfs.btrfs} and {@code python3}. Run it with {@code mvn -pl persistence -am
+ * verify -Dit.test=PowerLossIT -Dtest=None}.
  */
 @Tag("extended")
 @Tag("machine")

@@ -111,7 +111,9 @@ class BackupFileTest {
             "has format 3, and this version reads up to format 2: use a newer one");
   }
 
-  /** Returns a stream of the bytes that runs an action when its end is reached. */
+  /**
+   * Returns a stream of the given bytes. The stream runs {@code written} when it reaches its end.
+   */
   private static InputStream followedBy(byte[] bytes, Runnable written) {
     return new FilterInputStream(new ByteArrayInputStream(bytes)) {
       @Override

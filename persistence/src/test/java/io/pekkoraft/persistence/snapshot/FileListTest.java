@@ -75,8 +75,8 @@ class FileListTest {
   }
 
   /**
-   * Transfers the snapshot to the target. Returns null if it is not complete after {@code limit}
-   * bytes.
+   * Transfers the snapshot to the target. Returns null if the transfer is not complete after {@code
+   * limit} bytes.
    */
   private @Nullable SnapshotFile transfer(
       long index, SnapshotFile snapshot, long limit, Path... reusable) throws IOException {
@@ -243,7 +243,7 @@ class FileListTest {
   }
 
   @Test
-  void a_file_stays_as_long_as_a_list_or_a_reader_needs_it() throws IOException {
+  void a_file_stays_as_long_as_a_snapshot_or_a_reader_needs_it() throws IOException {
     SnapshotFile old = snapshot(1, a, b);
     SnapshotFile next = snapshot(2, b, c);
     try (InputStream reader = source.openVerified(old)) {

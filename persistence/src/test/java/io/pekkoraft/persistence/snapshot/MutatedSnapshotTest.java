@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Reads randomly mutated snapshot files, half of them with recomputed checksums. Use {@code
- * -Draft.mutations=100000} for a longer run.
+ * Reads randomly mutated snapshot files. In half of them the checksums are recomputed, so that the
+ * mutation is not simply caught by a checksum. Use {@code -Draft.mutations=100000} for a longer
+ * run.
  */
 @Tag("sweep")
 class MutatedSnapshotTest {

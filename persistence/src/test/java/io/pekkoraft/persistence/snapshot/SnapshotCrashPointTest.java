@@ -54,7 +54,8 @@ class SnapshotCrashPointTest {
   }
 
   /**
-   * Checks that the newest confirmed snapshot, or a newer one that was being saved, can be loaded.
+   * Checks that the newest confirmed snapshot, or a newer one that was being saved, can be loaded
+   * after the simulated power loss.
    */
   private void verify(CrashImages.Image image) {
     long confirmed = 0;

@@ -27,7 +27,10 @@ class SnapshotFilesCrashPointTest {
   /** A committed snapshot, with its position in the trace of disk calls. */
   private record Published(int position, long index, SnapshotFile file) {}
 
-  /** A request to delete the snapshots before an index, with its position in the trace. */
+  /**
+   * A request to delete the snapshots whose log index is below {@code before}, with the request's
+   * position in the trace of disk calls.
+   */
   private record Deletion(int position, long before) {}
 
   private final List<Published> published = new ArrayList<>();
@@ -83,7 +86,10 @@ class SnapshotFilesCrashPointTest {
             + deletions.stream().filter(one -> one.position() <= crashPoint).count());
   }
 
-  /** Checks that all committed snapshots exist, and that every file with a final name is intact. */
+  /**
+   * Checks that all committed snapshots exist, and that every snapshot file except the temporary
+   * ones is intact.
+   */
   private void verify(CrashImages.Image image) {
     long needed =
         deletions.stream()

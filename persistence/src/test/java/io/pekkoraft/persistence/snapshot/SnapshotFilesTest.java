@@ -75,7 +75,8 @@ class SnapshotFilesTest {
   }
 
   /**
-   * The golden file comes from a version that did not end snapshot files with a checksum trailer.
+   * The golden file was written by an earlier version of the library, whose snapshot files had no
+   * checksum trailer at their end.
    */
   @Test
   void a_file_without_a_trailer_can_be_read_and_sent_and_its_damage_is_detected()
@@ -245,7 +246,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void only_snapshots_that_end_before_an_index_are_removed() throws IOException {
+  void only_snapshots_below_the_given_log_index_are_deleted() throws IOException {
     SnapshotFiles files = open();
     SnapshotFile old = write(files, 9);
     SnapshotFile kept = write(files, 10);

@@ -198,7 +198,8 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_flipped_bit_in_a_large_snapshot_is_reported_with_its_chunk() throws IOException {
+  void a_flipped_bit_in_a_large_snapshot_is_reported_with_the_byte_range_of_its_chunk()
+      throws IOException {
     String large = "0123456789abcdef".repeat(100_000);
     snapshots.save(snapshot("a", 5, large));
     StoredName name = snapshots.find("a").get(0);

@@ -112,7 +112,8 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void a_flipped_bit_is_reported_with_its_chunk_and_consequence() throws IOException {
+  void the_report_of_a_flipped_bit_names_the_chunk_and_the_member_that_cannot_start()
+      throws IOException {
     flip(snapshots.resolve(newest), 300_000);
     for (String command : List.of("verify", "dump", "stats")) {
       assertRefused(
@@ -254,8 +255,9 @@ class LogToolSnapshotFilesTest {
   }
 
   /**
-   * A node that has lost its log creates an empty log, and only then refuses to start the member.
-   * The tool must not take that new log for the member's.
+   * A node that has lost its write-ahead log creates an empty one at startup, before it notices the
+   * loss and refuses to start the member. The tool must not mistake that new log for the one that
+   * the member has written.
    */
   @Test
   void a_new_log_in_place_of_a_lost_one_is_reported_as_damage() throws IOException {

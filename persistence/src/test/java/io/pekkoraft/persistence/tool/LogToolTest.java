@@ -54,7 +54,10 @@ class LogToolTest {
     return hashes;
   }
 
-  /** An uncaught exception would exit with code 1, which scripts interpret as a torn write. */
+  /**
+   * If the exception were not caught, the JVM would exit with code 1. Scripts would misread that,
+   * because the tool uses code 1 to report a torn write.
+   */
   @Test
   void an_invalid_path_is_a_usage_error() {
     Result result = run("verify", "da\0ta");
@@ -112,7 +115,7 @@ class LogToolTest {
   }
 
   @Test
-  void damage_is_never_repaired_as_if_it_were_torn() throws IOException {
+  void the_repair_of_a_torn_tail_leaves_a_damaged_log_unchanged() throws IOException {
     writeFiles(SampleLogs.damaged());
     Map<String, Integer> before = hashes();
     assertThat(run("repair", "--torn-tail", directory.toString()).code())
@@ -379,7 +382,8 @@ class LogToolTest {
   }
 
   @Test
-  void the_report_says_so_if_the_damage_has_destroyed_no_events() throws IOException {
+  void the_report_says_that_no_events_are_lost_if_only_a_segment_header_is_damaged()
+      throws IOException {
     Map<String, byte[]> files = SampleLogs.intact();
     Objects.requireNonNull(files.get(SampleLogs.SEGMENT))[511] = 1;
     writeFiles(files);

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Pekko matches journal replies to handlers only by their order, so an early reply would reach the
+ * Tests that the journal replies in the order of the requests. Pekko matches replies to a
+ * persistent actor's handlers only by their order, so a reply that overtook another would reach the
  * wrong handler.
  */
 @Tag("pekko-internals")
@@ -110,8 +111,8 @@ class AnswerOrderTest {
       TestKit probe = new TestKit(system);
       ActorRef busy = system.actorOf(Props.create(Busy.class, () -> new Busy(probe.getRef())));
       for (int round = 0; round < ROUNDS; round++) {
-        // Pekko collects the calls made during a write, and sends them to the journal when that
-        // write's first reply arrives.
+        // While a write is in progress, Pekko buffers the actor's further persist and defer calls.
+        // It sends them to the journal when the first reply to that write arrives.
         busy.tell(Command.PERSIST, ActorRef.noSender());
         busy.tell(round % 2 == 0 ? Command.DEFER : Command.REJECT, ActorRef.noSender());
         busy.tell(Command.DEFER, ActorRef.noSender());

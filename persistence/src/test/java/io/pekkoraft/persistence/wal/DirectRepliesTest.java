@@ -82,7 +82,8 @@ class DirectRepliesTest {
       ask(journal, probe, heard, 3, atomic(sender, 5, "five"), atomic(sender, 6, new Object()));
       // A duplicate sequence number fails the whole request.
       ask(journal, probe, heard, 3, atomic(sender, 6, "six"), atomic(sender, 1, "again"));
-      // Deferred messages are echoed in order, even if the writes fail or there are none.
+      // The journal sends the messages of defer calls back in order, even if the request's writes
+      // fail or the request has no writes.
       NonPersistentRepr deferred = new NonPersistentRepr("x", sender);
       ask(journal, probe, heard, 3, atomic(sender, 6, "six"), deferred);
       ask(journal, probe, heard, 4, deferred, atomic(sender, 1, "again"), deferred);

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.duration.Duration;
 import scala.concurrent.duration.FiniteDuration;
 
-/** Tests a log that takes an hour of virtual time to open. */
+/** Tests a write-ahead log that takes an hour of virtual time to open. */
 class LongOpeningTest {
   private static final FiniteDuration TWENTY_MINUTES = Duration.create(20, TimeUnit.MINUTES);
 
@@ -47,8 +47,8 @@ class LongOpeningTest {
       return TracedStorage.of(used.content())
           .with(
               (call, number) -> {
-                // Block the second read, which reads a segment. The first one reads the file named
-                // "store".
+                // Block the second read call, which is for a segment of the log. The first call is
+                // for the file named "store".
                 if (call == TracedStorage.Call.READ && reads.incrementAndGet() == 2) {
                   IS_READ.countDown();
                   await(RESUME);

@@ -11,7 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a segment file that was extended beyond the 31-bit range of offsets. */
+/**
+ * Tests a segment file that was extended beyond 2 GiB, so that its length does not fit into an
+ * {@code int}.
+ */
 class LongSegmentTest {
   @TempDir Path directory;
 

@@ -23,8 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Reads randomly mutated logs, half of them with recomputed checksums. Use {@code
- * -Draft.mutations=100000} for a longer run.
+ * Reads randomly mutated write-ahead logs. In half of them the checksums are recomputed, so that
+ * the mutation is not simply caught by a checksum. Use {@code -Draft.mutations=100000} for a longer
+ * run.
  */
 @Tag("sweep")
 class MutatedLogTest {
@@ -129,8 +130,8 @@ class MutatedLogTest {
       store.run();
       assertThat(result.isDone()).isTrue();
     } catch (WalException named) {
-      // A specific error is acceptable: a mutated record may contradict the index, or have the
-      // highest possible sequence number.
+      // A WalException is acceptable here. A mutated record may contradict the log's index, or may
+      // have the highest possible sequence number, after which nothing can be written.
       assertThat(named).isNotNull();
     }
   }

@@ -44,12 +44,12 @@ class NextSegmentTest {
   }
 
   @Test
-  void the_next_segment_is_filled_during_the_third_quarter_of_the_current_one() {
+  void the_next_segment_is_preallocated_while_the_third_quarter_of_the_current_one_is_written() {
     writeUntilThereIs(PARTIAL);
     assertThat(events * EVENT).isEqualTo(SIZE / 2);
     List<Integer> slices = new ArrayList<>();
     while (!log.storage.list().contains(NEXT)) {
-      log.fireTimers(); // only writes advance the preallocation
+      log.fireTimers(); // timers must not advance the preallocation; only writes do
       slices.add(RecycledLog.bytes(log.storage.content(), PARTIAL).length / SLICE);
       write(EVENT);
     }
@@ -72,7 +72,7 @@ class NextSegmentTest {
   }
 
   @Test
-  void a_write_that_needs_a_larger_segment_deletes_the_partial_file() {
+  void a_write_that_needs_a_larger_segment_deletes_the_partly_allocated_one() {
     writeUntilThereIs(PARTIAL);
     log.storage.limitSpace(0);
     assertThat(log.write("a", events + 1, "t".repeat(SIZE)).failure())
@@ -86,7 +86,7 @@ class NextSegmentTest {
   }
 
   @Test
-  void the_partial_file_is_deleted_when_the_rest_no_longer_fits_on_the_disk() {
+  void a_partly_allocated_segment_is_deleted_when_the_disk_has_no_room_to_complete_it() {
     writeUntilThereIs(PARTIAL);
     log.storage.limitSpace(SETTINGS.freeSpaceReserve() + 2 * SLICE);
     write(2 * EVENT);

@@ -14,15 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A scrub removes deleted events from all files, and keeps the others. */
+/**
+ * A scrub erases deleted events from all files of the write-ahead log, and keeps the other events.
+ */
 class ScrubTest {
   private static final String SECRET = "a deleted secret ";
 
   private final TracedStorage storage = TracedStorage.empty();
 
   /**
-   * Writes, deletes and scrubs events. With more events, more segment files are kept for reuse or
-   * have been reused.
+   * Writes the given number of events, deletes them, and scrubs the log. Larger numbers also test
+   * old segment files that are kept for reuse or have been reused, which may still contain deleted
+   * events.
    */
   private SteppedStore scrubbed(int events) throws IOException {
     SteppedStore log = SteppedStore.open(storage.provider());

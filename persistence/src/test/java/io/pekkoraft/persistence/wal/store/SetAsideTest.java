@@ -51,11 +51,11 @@ class SetAsideTest {
   }
 
   @Test
-  void unknown_ids_still_count_as_lost_if_the_process_crashes_right_after_the_replacement()
+  void unknown_ids_are_assumed_to_have_lost_events_even_after_a_crash_of_the_new_log()
       throws IOException {
     MemoryStorage storage = withoutStoreFile();
     SetAsideFiles.renameAll(storage);
-    LogFixture crashed = new LogFixture(storage); // none of its tasks has run
+    LogFixture crashed = new LogFixture(storage); // no background task has run yet
     LogFixture again = LogFixture.reopened(crashed.storage.durable());
     assertThat(again.store.lost()).containsExactly("");
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures the writer's heap allocation, with real files. */
+/** Measures how much heap the write-ahead log allocates when it writes events to real files. */
 class WalAllocationTest {
   private static final int IDS = 64;
   private static final int EVENTS = 1000;
@@ -29,8 +29,8 @@ class WalAllocationTest {
   private static final int BATCHES = 1000;
 
   /**
-   * The test ends early when a batch allocates fewer bytes than this, which means less than one
-   * object per event.
+   * The test ends early when a batch allocates fewer bytes than this. An object takes at least 16
+   * bytes, so such a batch has allocated less than one object per event.
    */
   private static final long GOAL = 16L * EVENTS;
 

@@ -68,8 +68,8 @@ class WalCopyOnWriteTest {
   }
 
   /**
-   * The disk becomes full at random times, so the batches that the log writes by itself fail too:
-   * at the start and the end of a segment, and when the log is idle.
+   * The log writes batches of its own at the start and the end of a segment, and when it is idle.
+   * The disk becomes full at random times, so those writes fail too.
    */
   @Test
   void confirmed_writes_survive_power_losses_and_a_disk_that_fills_up_at_random_times() {

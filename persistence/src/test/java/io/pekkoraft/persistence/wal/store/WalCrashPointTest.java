@@ -26,7 +26,10 @@ class WalCrashPointTest {
 
   private final CrashPoints points = new CrashPoints();
 
-  /** {@link CrashPoints} opens each image, and compares it with the confirmed writes. */
+  /**
+   * The main assertions are in {@link CrashPoints}, which opens each disk image and checks that it
+   * contains the confirmed writes.
+   */
   @Test
   void one_workload_keeps_its_confirmed_writes_at_every_crash_point() throws IOException {
     assertThat(points.imagesOf(1, Faults.NONE).distinct()).isGreaterThan(100);

@@ -26,7 +26,7 @@ class WalCrashTest {
   private final Map<String, Model> models = new TreeMap<>();
   private int images;
 
-  /** The submitted and confirmed operations of one id. */
+  /** The submitted and confirmed operations of one persistence id. */
   private static final class Model {
     private final TreeMap<Long, String> confirmed = new TreeMap<>();
     private final TreeMap<Long, String> submitted = new TreeMap<>();

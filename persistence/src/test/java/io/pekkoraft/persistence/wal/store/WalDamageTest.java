@@ -118,8 +118,8 @@ class WalDamageTest {
       byte[] damaged = file(files, SEGMENT).clone();
       damaged[at] ^= (byte) (1 << (at % 8));
       if (served(with(files, SEGMENT, damaged), "bit flipped in byte " + at) < 2) {
-        // The only exception is the sector where the next batch would start. Stray content there
-        // looks like damage.
+        // A flipped bit may do harm only in the sector where the next batch would start, because
+        // stray content there looks like damage.
         assertThat(at).isLessThan(end + 512);
       }
     }
@@ -129,8 +129,8 @@ class WalDamageTest {
   void a_zeroed_sector_is_damage_if_a_later_batch_proves_it_was_durable() {
     Map<String, byte[]> files = someLog(true);
     int end = end(file(files, SEGMENT));
-    // Skip the last sector. It holds no acknowledged data, only the mark, an empty batch that an
-    // idle log writes.
+    // Skip the last sector, which holds no acknowledged data. It has only the empty batch (the
+    // mark) that a log writes when it is idle.
     for (int at = SegmentFormat.HEADER_BYTES; at + 512 < end; at += 512) {
       byte[] damaged = file(files, SEGMENT).clone();
       Arrays.fill(damaged, at, at + 512, (byte) 0);

@@ -71,8 +71,8 @@ class WalDamagedSegmentsTest {
   }
 
   /**
-   * Checks the log after opening it, after an immediate crash, and after the damaged files are
-   * replaced.
+   * Checks the log three times: after opening it, after a crash right after the opening, and after
+   * the store has replaced the damaged segments.
    *
    * @return the resulting files, or null if the log cannot be opened
    */
@@ -182,7 +182,9 @@ class WalDamagedSegmentsTest {
         && BatchHeader.decode(segment, at).segment() == ByteFields.getLong(segment, 32);
   }
 
-  /** Truncates or zeroes the segment from a random sector on. */
+  /**
+   * Truncates the segment at a random sector, or fills it with zeros from that sector to its end.
+   */
   private static byte[] emptied(byte[] segment, Random random) {
     int sectors = segment.length / BatchHeader.SECTOR;
     int from = random.nextBoolean() ? random.nextInt(3) : random.nextInt(sectors);

@@ -11,7 +11,9 @@ class WalFullDiskTest {
 
   private final LogFixture log = new LogFixture();
 
-  /** Writes events until they are refused, and returns how many there are. */
+  /**
+   * Writes events until one is refused, and returns the sequence number of the last stored event.
+   */
   private int fill(String id, int from) {
     int number = from;
     while (log.write(id, number, TEXT).succeeded()) {
@@ -45,11 +47,12 @@ class WalFullDiskTest {
   }
 
   /**
-   * The first batch of each segment lists all ids. With these long ids it fills half a segment, so
-   * the log asks for a larger segment.
+   * The first batch of each segment lists all persistence ids. The ids in this test are so long
+   * that this batch fills half a segment. The log therefore tries to create a larger segment than
+   * the one that it has preallocated.
    */
   @Test
-  void the_prepared_segment_is_used_if_a_larger_one_cannot_be_created() {
+  void the_preallocated_segment_is_used_if_a_larger_one_cannot_be_created() {
     for (int id = 1; id <= IDS; id++) {
       assertThat(log.write(name(id), 1, "").succeeded()).isTrue();
     }

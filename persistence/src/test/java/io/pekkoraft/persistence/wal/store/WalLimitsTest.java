@@ -205,7 +205,8 @@ class WalLimitsTest {
     assertThat(runs.get(0).write("a", 2, "two").succeeded()).isFalse();
     assertThat(handle.reopen()).isSameAs(runs.get(1).store);
     assertThat(handle.store()).isSameAs(runs.get(1).store);
-    // The second event's flush failed, but recovery has found the event and made it durable.
+    // The second event's flush failed, but the reopened store has found the event in the file and
+    // made it durable.
     assertThat(runs.get(1).replay("a")).containsExactly("1 one", "2 two");
     assertThat(runs.get(1).write("a", 3, "three").succeeded()).isTrue();
   }

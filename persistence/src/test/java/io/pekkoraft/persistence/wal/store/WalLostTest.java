@@ -20,8 +20,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * After damage, the log records which persistence ids may have lost events, in LOST records. Tests
- * that this set of ids survives restarts.
+ * After damage, the log writes LOST records, which name the persistence ids that may have lost
+ * events. The empty id stands for all ids that the log does not know. Tests that this set of ids
+ * survives restarts.
  */
 class WalLostTest {
   private static final String TEXT = "t".repeat(1000);
@@ -81,7 +82,7 @@ class WalLostTest {
   }
 
   @Test
-  void an_id_is_suspected_only_if_the_log_has_no_record_of_it() {
+  void a_loss_is_merely_suspected_for_ids_that_the_log_does_not_know() {
     LogFixture log = new LogFixture(MemoryStorage.of(damaged()));
     log.run();
     neverUsed(log, "d");
@@ -93,8 +94,9 @@ class WalLostTest {
   }
 
   /**
-   * A NEVER_USED record declares that an id is new and so has lost nothing. Its segment may be
-   * dropped before the segment whose LOST record covers all unknown ids.
+   * A NEVER_USED record declares that an id is new and so has lost nothing. That declaration must
+   * still hold if its segment is deleted while an older segment remains, whose LOST record covers
+   * all unknown ids.
    */
   @Test
   void an_id_declared_as_new_stays_usable_after_segments_are_dropped() {
@@ -118,8 +120,8 @@ class WalLostTest {
   }
 
   /**
-   * The opening batch of a segment repeats all LOST records. If it is damaged, some of them may be
-   * missing.
+   * The first batch of a segment, its opening batch, repeats all LOST records. A damaged opening
+   * batch may lack some of those records, so the ids from earlier segments must be kept.
    */
   @Test
   void only_an_intact_opening_batch_replaces_the_set_of_lost_ids() {

@@ -31,9 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests recycled segments, which reuse the file of a dropped segment (a spare). The old content of
- * the file must not keep the log from telling torn writes from damage. To recognize that content,
- * the segment stores a checksum of each old sector, called a stamp.
+ * Tests recycled segments. When the log drops a segment, it keeps the file as a <em>spare</em>, and
+ * reuses it for a later segment. Although the file still has its old content, the log must be able
+ * to distinguish torn writes from damage. To recognize the old content, the new segment stores a
+ * checksum of each old sector, called a <em>stamp</em>.
  */
 @Tag("slow")
 class WalRecycleTest {
@@ -125,7 +126,8 @@ class WalRecycleTest {
       RecycledLog.Last last = recycled.writeLast();
       String text = filling.text(recycled.highest());
       int whole = assertCutOffOrWhole(last, recycled.highest() + " " + text);
-      // Losing a write has no effect if the sector already had the same content.
+      // If a sector already had the content that was written to it, the batch is intact whether or
+      // not that sector's write reached the disk.
       int alike = last.header().zeroSectors() + last.header().stampedSectors();
       if (filling != Filling.MIXED) {
         assertThat(whole).isEqualTo(1 << alike);
@@ -135,7 +137,9 @@ class WalRecycleTest {
   }
 
   /**
-   * Tries every subset of the last batch's sectors, and returns how many leave the batch intact.
+   * Simulates torn writes: for every subset of the last batch's sectors, reopens a log in which
+   * only that subset has reached the disk. Returns the number of subsets that leave the batch
+   * intact.
    */
   private static int assertCutOffOrWhole(RecycledLog.Last last, String newest) {
     List<String> without = LogFixture.reopened(last.without()).replay("a");
@@ -300,7 +304,11 @@ class WalRecycleTest {
     return found;
   }
 
-  /** Each sector ends with its own CRC-32C, so the old and new sectors have the same CRC-32C. */
+  /**
+   * The payloads are built so that each sector ends with the CRC-32C of its other bytes. All such
+   * sectors have the same CRC-32C, so that checksum cannot distinguish an old sector from a new
+   * one.
+   */
   @Test
   void payloads_with_embedded_checksums_are_not_mixed_with_stale_data() throws IOException {
     RecycledLog recycled = RecycledLog.of(WalRecycleTest::withChecksums);
@@ -399,8 +407,8 @@ class WalRecycleTest {
   }
 
   /**
-   * Injects a fault into the background tasks until the next segment exists, and returns whether it
-   * is recycled.
+   * Writes until the next segment exists, and injects a fault whenever the background tasks run.
+   * Returns whether that segment is a recycled one.
    */
   private static boolean nextIsRecycled(RecycledLog recycled, Runnable arm, Runnable disarm)
       throws IOException {
@@ -450,7 +458,10 @@ class WalRecycleTest {
     }
   }
 
-  /** Stamps are tracked during writes, or read from the file after a failed write. */
+  /**
+   * The log normally computes the stamps of a file while it writes to the file. After a failed
+   * write, it has to read the file to compute them. This test covers both cases.
+   */
   @ParameterizedTest
   @EnumSource
   void the_stamps_match_the_content_of_the_file(Filling filling) throws IOException {

@@ -29,8 +29,8 @@ class WalRewriteTest {
   private static final int KEPT = 5;
 
   /**
-   * The quiet id writes once per this many writes, which is often enough to leave a live event in
-   * every segment.
+   * The persistence id "quiet" gets one event for this many events of "busy". That is enough to
+   * leave a live event in every segment.
    */
   private static final int QUIET_EVERY = 20;
 
@@ -50,8 +50,8 @@ class WalRewriteTest {
   }
 
   /**
-   * Writes until the first slice of the first segment is copied, and returns the last sequence
-   * number.
+   * Writes events of the id "busy" until a rewrite has copied the first slice of the first segment.
+   * Returns the sequence number of the last event.
    */
   private static int writeUntilCopying(LogFixture log) {
     int busy = 0;
@@ -79,8 +79,9 @@ class WalRewriteTest {
   }
 
   /**
-   * The first events are already copied to the end of the log, so the reader buffers the unwritten
-   * space after them. The remaining events are then copied into that space.
+   * When the replay begins, the first events have already been copied to the end of the log. While
+   * reading them, the replay also buffers the unwritten space after them. The remaining events are
+   * then copied into that space, which makes the buffer stale.
    */
   @Test
   void a_replay_finds_events_that_are_moved_while_it_runs() throws IOException {
@@ -143,7 +144,8 @@ class WalRewriteTest {
   }
 
   /**
-   * The end of the last segment is reserved for deletions, so a rewrite must not copy events there.
+   * On a full disk, the remaining space at the end of the last segment is reserved for records of
+   * deletions, so a rewrite must not copy events there.
    */
   @Test
   void a_full_disk_postpones_a_rewrite() {

@@ -128,7 +128,10 @@ class WalSalvageTest {
     assertThatThrownBy(() -> reopened.replay("quiet")).isInstanceOf(EventsLostException.class);
   }
 
-  /** Recovery from a lost majority needs these records, to merge the logs of several members. */
+  /**
+   * When a group is recovered after it has lost its majority, the logs of several members are
+   * merged. The merge needs every intact record, even from a damaged batch.
+   */
   @Test
   void intact_records_of_a_damaged_last_batch_are_readable_in_a_large_segment() throws IOException {
     WalSettings large =
@@ -151,8 +154,9 @@ class WalSalvageTest {
   }
 
   /**
-   * A large segment does not fit into the read buffer. After the search for a later batch, the
-   * buffer therefore no longer holds the damaged header.
+   * When recovery finds a damaged batch header, it searches the rest of the segment for a later
+   * batch. The larger of the two segment sizes exceeds the read buffer, so after that search the
+   * buffer no longer holds the damaged header.
    */
   @ParameterizedTest
   @ValueSource(ints = {32 << 10, 4 << 20})
@@ -192,7 +196,7 @@ class WalSalvageTest {
   }
 
   @Test
-  void the_damaged_file_is_set_aside_and_the_lost_ids_survive_a_restart() {
+  void the_damaged_file_is_set_aside_and_a_restarted_log_still_knows_which_ids_lost_events() {
     LogFixture log =
         LogFixture.reopened(damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2"));
     log.run();
@@ -227,7 +231,8 @@ class WalSalvageTest {
   }
 
   /**
-   * The torn batch was never acknowledged, so it must not count as damage once later batches exist.
+   * A torn batch was never acknowledged, so it is not damage. If it stayed in the file, it would
+   * look like damage as soon as later batches follow it.
    */
   @Test
   void a_torn_batch_in_a_damaged_segment_is_wiped_before_the_next_segment_is_used() {

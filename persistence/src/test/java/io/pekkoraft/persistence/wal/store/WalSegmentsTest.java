@@ -131,7 +131,8 @@ class WalSegmentsTest {
     logger.setLevel(Level.WARN);
     logger.setAdditive(false);
     try {
-      // There is space for the large write's oversized segment, but not for another segment.
+      // The large write needs a segment of four times the usual size. The disk has space for that
+      // segment, but not for the next one.
       log.storage.limitSpace(5L * LogFixture.SEGMENT_SIZE);
       log.write("large", 1, "x".repeat(4 * LogFixture.SEGMENT_SIZE - 5000));
       assertThat(warnings.list).hasSize(1);

@@ -147,7 +147,10 @@ class WalStoreTest {
     assertThat(log.replay("a pair \ud83d\ude00")).containsExactly("1 x");
   }
 
-  /** The empty id would bypass the duplicate check, and the largest long has no successor. */
+  /**
+   * An empty persistence id would bypass the check for duplicate sequence numbers, and no sequence
+   * number could follow {@code Long.MAX_VALUE}.
+   */
   @Test
   void an_empty_id_and_the_largest_sequence_number_are_rejected() {
     assertThatThrownBy(() -> log.write("", 1, "x"))
@@ -174,7 +177,7 @@ class WalStoreTest {
   }
 
   @Test
-  void reading_the_highest_number_waits_for_earlier_writes() {
+  void reading_the_highest_sequence_number_waits_for_earlier_writes() {
     log.submit("a", 1, "one");
     List<Long> read = new ArrayList<>();
     log.store.afterOutstanding(failure -> read.add(log.store.highest("a")));
@@ -207,7 +210,7 @@ class WalStoreTest {
   }
 
   @Test
-  void deleting_never_lowers_the_highest_number() {
+  void deleting_never_lowers_the_highest_sequence_number() {
     log.write("a", 1, "x");
     log.write("a", 2, "y");
     assertThat(log.deleteTo("a", Long.MAX_VALUE).succeeded()).isTrue();
@@ -316,7 +319,7 @@ class WalStoreTest {
   }
 
   @Test
-  void an_idle_log_writes_one_empty_batch_as_a_mark() {
+  void an_idle_log_writes_exactly_one_empty_batch() {
     log.write("a", 1, "x");
     long before = log.store.counters().flushes();
     log.fireTimers();
@@ -326,7 +329,7 @@ class WalStoreTest {
   }
 
   @Test
-  void no_mark_is_written_while_writes_continue() {
+  void the_empty_batch_of_an_idle_log_is_postponed_while_writes_continue() {
     log.write("a", 1, "x");
     log.write("a", 2, "y");
     long before = log.store.counters().flushes();

@@ -116,8 +116,9 @@ class WalTornBatchTest {
   @Test
   void a_torn_batch_is_wiped_so_that_its_remains_never_come_back() {
     LastBatch batch = LastBatch.of("p".repeat(3000));
-    // If they were not wiped, the surviving sectors would follow the next batch that is written:
-    // after a gap in the first case, and directly in the second.
+    // Without the wiping, the surviving sectors of the torn batch would lie behind the next batch
+    // that is written. The first mask leaves a gap between the new batch and those sectors, and the
+    // second mask leaves none.
     for (long kept : new long[] {~1L & ~4L, ~1L}) {
       LogFixture first = LogFixture.reopened(batch.withSectors(kept));
       assertThat(first.write("a", 3, "another three").succeeded()).isTrue();
@@ -143,8 +144,9 @@ class WalTornBatchTest {
 
   /**
    * A seal is the empty batch that ends a segment. The process is killed between writing a seal and
-   * flushing it. A batch in the next segment implies that the seal was durable, so recovery has to
-   * flush the seal before it writes such a batch.
+   * flushing it. A later start that finds a batch in the next segment assumes that the seal was
+   * durable, and treats a missing seal as damage. So recovery has to flush the seal before it
+   * writes such a batch.
    */
   @Test
   void recovery_makes_an_unflushed_seal_durable() throws IOException {

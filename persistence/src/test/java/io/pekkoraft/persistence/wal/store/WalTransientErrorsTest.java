@@ -13,7 +13,7 @@ class WalTransientErrorsTest {
 
   /** The workload makes the log create, seal, copy, drop and recycle segments. */
   @Test
-  void the_log_survives_the_lack_of_a_file_descriptor_at_any_point() {
+  void the_log_survives_running_out_of_file_descriptors_at_any_point() {
     for (int opens = 0; ; opens++) {
       LogFixture log = new LogFixture();
       log.write("quiet", 1, "kept");
@@ -46,7 +46,7 @@ class WalTransientErrorsTest {
   }
 
   @Test
-  void a_replay_without_a_file_descriptor_leaves_the_log_usable() {
+  void a_replay_that_cannot_open_its_file_leaves_the_log_usable() {
     LogFixture log = new LogFixture();
     log.write("a", 1, "x");
     log.storage.refuseOpenAfter(0);
