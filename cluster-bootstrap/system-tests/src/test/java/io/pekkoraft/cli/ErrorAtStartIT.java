@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A process exits after a fatal startup error, even if its actor system is already running. {@code
- * RunningNode} terminates the actor system, and {@code Main} exits with an error code. Either is
- * sufficient, so the test fails only if neither of them reacts to the error.
+ * RunningNode} terminates the actor system, and {@code Main} exits with an error code. Either of
+ * these steps ends the process, so the test fails only if both are missing.
  */
 @Tag("slow")
 class ErrorAtStartIT {

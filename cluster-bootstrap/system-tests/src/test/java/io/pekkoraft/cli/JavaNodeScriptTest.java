@@ -81,7 +81,8 @@ class JavaNodeScriptTest {
   }
 
   @Test
-  void the_options_of_the_user_come_last_and_arguments_stay_as_they_are() throws Exception {
+  void java_opts_follow_the_other_jvm_options_and_program_arguments_are_unchanged()
+      throws Exception {
     Map<String, String> options = Map.of("JAVA_OPTS", "-Xmx2g  -Xlog:gc*");
     assertThat(run(0, options, "java-node", "-Xmx1g", "--add-opens", "a/b=c", "Main", "x y"))
         .containsSequence("-Xmx1g", "--add-opens", "a/b=c", "-XX:+UseG1GC")
@@ -111,7 +112,9 @@ class JavaNodeScriptTest {
 
     String failed = archive(Map.of("JAVA_OPTS", "-Xmx1g"), "server").get(0).split("=", 2)[1];
     Files.createFile(Path.of(failed + ".log"));
-    assertThat(archive(Map.of("JAVA_OPTS", "-Xmx1g"), "server")).as("no second attempt").isEmpty();
+    assertThat(archive(Map.of("JAVA_OPTS", "-Xmx1g"), "server"))
+        .as("no new attempt after a failed archive")
+        .isEmpty();
     assertThat(archive(Map.of("JAVA_OPTS", "@options"), "server")).isEmpty();
     assertThat(archive(Map.of(), "status")).isEmpty();
     assertThat(archive(Map.of("JAVA_OPTS", "-Xshare:auto"), "server")).isEmpty();

@@ -54,7 +54,8 @@ class KubernetesIT {
 
   @BeforeEach
   void enterNewNamespace() {
-    // For pod templates, the API server only warns about violations.
+    // The API server only warns when a pod template violates the Pod Security level, so apply()
+    // treats warnings as errors.
     cluster.type(
         """
         kubectl create namespace NAME
@@ -81,7 +82,7 @@ class KubernetesIT {
   }
 
   @Test
-  void a_broken_version_costs_one_pod_and_can_be_undone() throws IOException {
+  void the_rollout_of_a_broken_version_stops_after_one_pod_and_can_be_undone() throws IOException {
     deploy(MANIFEST);
     cluster.type("kubectl set image statefulset/carts carts=broken");
 
@@ -97,7 +98,8 @@ class KubernetesIT {
   }
 
   @Test
-  void the_stateful_set_of_the_servers_can_switch_to_the_roll_out_script() throws IOException {
+  void the_roll_out_script_restarts_the_servers_once_their_update_strategy_is_patched()
+      throws IOException {
     deploy("docs/operations/kubernetes.yaml");
     assertThat(rollOut("raft").run().output()).contains("First set its updateStrategy");
 
@@ -108,7 +110,8 @@ class KubernetesIT {
   }
 
   @Test
-  void the_pods_that_restore_and_recover_find_their_volumes_in_one_zone() throws IOException {
+  void the_backup_restore_and_recovery_pods_of_the_manual_can_all_be_scheduled()
+      throws IOException {
     deploy(MANIFEST);
     cluster.type(manual.command("kubectl wait"));
     assertThat(kubelets.pods()).extracting(Pod::machine).doesNotHaveDuplicates();
@@ -141,7 +144,8 @@ class KubernetesIT {
   }
 
   @Test
-  void applying_the_manifest_undoes_the_patch_for_the_import() throws IOException {
+  void applying_the_manifest_again_undoes_the_patch_that_idles_the_pods_for_an_import()
+      throws IOException {
     String template = "kubectl get statefulset carts -o 'jsonpath={.spec.template}'";
     apply(Page.of(MANIFEST).text());
     String serving = cluster.type(template);
@@ -153,7 +157,8 @@ class KubernetesIT {
   }
 
   @Test
-  void the_manifest_applies_to_a_stateful_set_that_has_the_default_strategy() throws IOException {
+  void the_manifest_changes_the_default_update_strategy_of_an_existing_stateful_set()
+      throws IOException {
     String manifest = Page.of(MANIFEST).text();
     apply(manifest.replaceFirst(".*updateStrategy:.*\n", ""));
     apply(manifest);

@@ -36,8 +36,8 @@ class LocalClusterIT {
   private RunningProgram unansweredLoad;
 
   /**
-   * Starts the load tool against a closed port. The tool starts before the test, so that it waits
-   * for its timeout while the test runs.
+   * Starts the load tool against a closed port. The tool reports the failure only after a timeout.
+   * To save time, it starts before the test, so that the timeout passes while the test runs.
    */
   @BeforeEach
   void startLoadAgainstClosedPort(@TempDir Path other) throws IOException {
@@ -56,7 +56,8 @@ class LocalClusterIT {
   }
 
   @Test
-  void a_manually_restarted_node_survives_the_shutdown_and_is_reported() throws Exception {
+  void run_cluster_leaves_a_manually_restarted_node_running_at_shutdown_and_says_so()
+      throws Exception {
     List<Integer> free = FreePorts.take(2);
     try (RunningProgram cluster = runCluster(free)) {
       cluster.awaitOutput("==> leader: a (pid ");

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manual's recovery commands after two of four disks are lost. */
+/**
+ * Runs the manual's recovery commands after two of a group's four members have lost their disks.
+ */
 @Tag("extended")
 class LostMajorityIT {
   private static final String RECOVERY = "The server";

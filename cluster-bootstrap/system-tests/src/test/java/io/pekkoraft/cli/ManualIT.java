@@ -225,8 +225,8 @@ class ManualIT {
   }
 
   /**
-   * Runs the commands that the manual shows for an application. Here they contact the server, which
-   * has a single group.
+   * Runs the commands that the manual shows for administering the groups of an application. This
+   * test has no application, so the commands contact the server, which runs a single group.
    */
   private static void askAsApplication(Manual manual) throws Exception {
     manual.substitute("10.0.0.1:2551", "127.0.0.1:" + manual.port());
@@ -293,8 +293,8 @@ class ManualIT {
       assertThat(read(manual, "after")).isEqualTo(404);
       assertThat(manual.type("bin/raft status")).contains("b  does not answer, and is no member");
       assertThat(manual.type("bin/raft snapshot")).contains("a  has a snapshot");
-      int backups = backups(a); // A backup from before the write may be in progress.
-      Waiting.until("a backup has that write", () -> backups(a) > backups + 1, a::output);
+      int backups = backups(a); // The next backup may have begun before the last write.
+      Waiting.until("a backup has the last write", () -> backups(a) > backups + 1, a::output);
       manual.type(SERVER, "mv data/b data/b.kept");
       RunningProgram b = manual.begin(SERVER, "bin/run-node b --join");
       assertThat(manual.type("bin/raft add b")).endsWith("b votes");
@@ -312,7 +312,7 @@ class ManualIT {
       manual.write("there");
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "anew")).isEqualTo(200);
-      Waiting.until("the standby makes backups too", () -> backups(there) > 0, there::output);
+      Waiting.until("the restored node makes backups too", () -> backups(there) > 0, there::output);
       assertThat(refused(manual, Subcommand.NOT_DONE, "bin/run-node a --restore backups standby"))
           .contains("omit --restore");
       assertThat(manual.remainingCommands()).as("untested commands").isEmpty();

@@ -66,7 +66,9 @@ class PrometheusIT {
       try {
         awaitAny("pekko_raft_term");
         for (Config panel : DASHBOARD.getConfigList("panels")) {
-          if (panel.hasPath("targets")) { // Skips the rows for features that these nodes lack.
+          if (panel.hasPath(
+              "targets")) { // The panels of features that these nodes lack are nested in collapsed
+                            // rows, which have no targets.
             await(panel.getString("title"), values -> !values.isEmpty());
           }
         }

@@ -87,7 +87,7 @@ class RaftCommandIT {
   }
 
   @Test
-  void a_conditional_put_accepts_the_revision_of_the_previous_put() {
+  void a_conditional_put_succeeds_only_with_the_current_revision_of_the_key() {
     long revision =
         JsonFields.parse(raft("put", "--map=c", "k", "1", "--if=0", "--json").done())
             .number("index");
@@ -160,7 +160,7 @@ class RaftCommandIT {
       Waiting.until("the first waits", () -> waiters("queue") == 1, first::output);
       try (RunningProgram second = lock("queue", "5m", "echo runs; exec sleep 600")) {
         Waiting.until("the second waits", () -> waiters("queue") == 2, second::output);
-        first.awaitOutput("waiting for queue"); // by now, its first request has timed out
+        first.awaitOutput("waiting for queue"); // its first request for the lock has timed out
         node.send(node.request(ann).DELETE()).close();
         assertThat(owners("queue")).singleElement().asString().contains("-" + first.pid() + "-");
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code bin/run-cluster} starts the current members rather than the initial ones. */
+/**
+ * After a member has been replaced, a restart of {@code bin/run-cluster} runs the group's current
+ * members rather than its initial ones.
+ */
 @Tag("extended")
 class ReplacedNodeIT {
   @TempDir Path data;

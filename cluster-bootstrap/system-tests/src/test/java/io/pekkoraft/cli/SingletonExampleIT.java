@@ -25,7 +25,7 @@ class SingletonExampleIT {
       Pattern.compile("hosts the singleton with token (\\d+)\\. Try: kill -9 (\\d+)");
 
   @Test
-  void the_token_grows_when_the_host_is_killed() {
+  void the_singleton_moves_and_gets_a_greater_token_when_its_host_is_killed() {
     try (RunningProgram run =
         Program.of("bash", Path.of(System.getProperty("raft.singleton"), "run"))
             .variable("SINGLETON_PORT", FreePorts.takeConsecutive(3))

@@ -36,7 +36,7 @@ class TutorialIT {
   @TempDir Path directory;
   private final Map<String, RunningProgram> running = new TreeMap<>();
 
-  /** The requests that were typed, and the replies that name an owner. */
+  /** The requests that were typed, and the replies that name the owner of a seat. */
   private final List<String> dialogue = new ArrayList<>();
 
   @Test

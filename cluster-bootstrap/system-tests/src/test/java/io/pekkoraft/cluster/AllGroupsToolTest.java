@@ -168,7 +168,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void add_waits_for_each_group_that_the_new_node_runs() {
+  void the_add_command_waits_until_the_new_node_has_joined_each_group_that_it_runs() {
     String founders = COORDINATION + systems.members("a", "b");
     RaftMember counter = start("a", founders).start(counterOn("counter", "a"));
     start("b", founders);
@@ -188,7 +188,8 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void remove_covers_remote_groups_even_if_the_contacted_node_runs_only_one_group() {
+  void
+      the_remove_command_covers_the_groups_of_other_nodes_even_if_the_contacted_node_runs_only_one() {
     RaftMember own = start("a", "").start(counterOn("counter", "a"));
     List<RaftMember> members = new ArrayList<>(List.of(own));
     for (String id : List.of("b", "c", "d")) {
@@ -219,7 +220,8 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void remove_does_not_affect_another_application_at_a_configured_address() {
+  void
+      the_remove_command_does_not_affect_another_application_that_runs_at_a_listed_members_address() {
     RaftMember own = start("a", systems.members("a", "b")).start(counterOn("counter", "a"));
     PekkoRaft other = start("b", systems.members("b"));
     for (RaftMember member :
@@ -233,7 +235,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void a_process_without_the_journal_can_remove_a_storage_node_and_rejects_a_learner() {
+  void a_process_without_the_journal_removes_a_storage_node_but_refuses_to_make_one_a_learner() {
     systems = new Systems(temp, "a", "b", "c", "d", "e");
     String placed =
         """
@@ -278,7 +280,7 @@ class AllGroupsToolTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"all", "3"})
-  void a_journal_survives_a_further_loss_after_a_node_was_replaced(String replicas) {
+  void a_journal_survives_the_loss_of_a_second_node_after_the_first_was_replaced(String replicas) {
     String settings =
         """
         include classpath("pekko-raft-journal.conf")
@@ -387,8 +389,8 @@ class AllGroupsToolTest {
   }
 
   /**
-   * Starts a node at log level WARNING. The tool can find an actor system by its port only if Pekko
-   * logs warnings.
+   * Starts a node at log level WARNING. Given only a port, the tool can find out the name of an
+   * actor system only if that system logs warnings.
    */
   private PekkoRaft start(String id, String settings) {
     ActorSystem<Void> system = systems.start(id, settings + "pekko.loglevel = WARNING");

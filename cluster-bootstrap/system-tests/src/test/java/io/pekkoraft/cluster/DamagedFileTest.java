@@ -45,7 +45,7 @@ class DamagedFileTest {
    */
   private static final int COMMANDS = 30;
 
-  /** Actions that the next starting process runs before it opens any file. */
+  /** Actions that run when a process next starts, before that process opens any file. */
   private final Queue<Runnable> atStart = new ArrayDeque<>();
 
   private final List<OperatorException> refusals = new ArrayList<>();
@@ -130,7 +130,7 @@ class DamagedFileTest {
   }
 
   @Test
-  void a_member_with_an_unreadable_identity_rejoins_as_a_new_member() {
+  void a_member_with_a_damaged_identity_or_incarnations_file_rejoins_as_a_new_member() {
     try (ApplicationCluster cluster = cluster(3, "")) {
       restart(cluster, "a", DATA.resolve("IDENTITY"), Damage.FLIPPED);
       votesAgain(cluster);
@@ -242,7 +242,7 @@ class DamagedFileTest {
 
   @Tag("sweep")
   @Test
-  void a_member_survives_a_power_loss_while_its_identity_is_replaced() {
+  void a_member_survives_a_power_loss_while_it_replaces_its_damaged_identity_file() {
     for (int calls = 1; calls <= 25; calls++) {
       try (ApplicationCluster cluster = cluster(3, "")) {
         int more = calls;

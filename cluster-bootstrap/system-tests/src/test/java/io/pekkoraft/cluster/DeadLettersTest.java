@@ -14,8 +14,8 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.junit.jupiter.api.Test;
 
 /**
- * Pekko logs only a limited number of dead letters, so messages to a stopped member must not crowd
- * out those of the application.
+ * Pekko logs only a limited number of dead letters, so Raft's messages to a stopped member must not
+ * be logged. They would crowd out the application's own dead letters.
  */
 class DeadLettersTest {
 

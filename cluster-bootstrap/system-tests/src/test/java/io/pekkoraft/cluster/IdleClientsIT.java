@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 class IdleClientsIT {
   private static final int GROUPS = Integer.getInteger("raft.groups", 1000);
 
-  /** Long enough for an idle client to close its session and then poll at least once. */
+  /**
+   * Long enough for an idle client to close its session and then poll the members at least once.
+   */
   private static final Duration IDLE = Duration.ofSeconds(90);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

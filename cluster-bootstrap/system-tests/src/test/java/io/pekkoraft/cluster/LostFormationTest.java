@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests recovery when the events that record a group's formation are damaged but the log is intact.
+ * Tests recovery when the stored events that record how a group was formed are damaged, but the
+ * group's Raft log is intact.
  */
 class LostFormationTest {
   @TempDir Path directory;
@@ -55,7 +56,7 @@ class LostFormationTest {
     return group.status().toCompletableFuture().join();
   }
 
-  /** Flips one bit of the first event. */
+  /** Flips one bit of the first event that records the group's formation. */
   private static void damageFormation(Path journal) throws IOException {
     List<LogInspection.Entry> events = new ArrayList<>();
     try (DirectoryStorage files = DirectoryStorage.openExisting(journal)) {

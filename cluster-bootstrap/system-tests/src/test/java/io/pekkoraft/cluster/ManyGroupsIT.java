@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs many three-member groups in three real processes. {@code -Draft.groups} sets the number of
- * groups, which is 1,000 by default and must be above 32. {@code ManyGroupsBenchmark} measures
- * their resource usage.
+ * groups, which is 1,000 by default and must be above 32. {@code ManyGroupsBenchmark} measures the
+ * resource usage of such groups.
  */
 @Tag("extended")
 @Tag("load")
@@ -28,7 +28,10 @@ class ManyGroupsIT {
   private static final int GROUPS = Integer.getInteger("raft.groups", 1000);
   private static final int BUSY_GROUPS = 64;
 
-  /** The time limit for a failover: about three times the benchmark's result on two slow cores. */
+  /**
+   * The time limit for a failover: about three times as long as {@code ManyGroupsBenchmark}
+   * measures on two slow cores.
+   */
   private static final Duration FAILOVER = Duration.ofSeconds(10);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

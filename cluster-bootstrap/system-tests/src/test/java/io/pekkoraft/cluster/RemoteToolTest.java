@@ -40,8 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RemoteToolTest {
   /**
-   * The tool can find an actor system by its port only if Pekko logs warnings, which it does by
-   * default.
+   * Given only a port, the tool can find out the name of an actor system only if that system logs
+   * warnings, as it does by default.
    */
   private static final String LOG_WARNINGS = "pekko.loglevel = WARNING\n";
 
@@ -151,8 +151,8 @@ class RemoteToolTest {
   }
 
   /**
-   * Lets the groups sleep, so that a JVM pause cannot fail the test. After a pause of two seconds,
-   * an awake member would be reported as degraded until its next heartbeat.
+   * The test lets the idle groups go to sleep, so that a JVM pause cannot fail it. After a pause of
+   * two seconds, an awake member would be reported as degraded until its next heartbeat.
    */
   @Test
   void the_groups_command_summarizes_many_groups_and_lists_unhealthy_ones_first() {
@@ -211,7 +211,8 @@ class RemoteToolTest {
       Systems.await(
           "c has stopped", () -> c.status().toCompletableFuture().join().stopped() != null);
       Systems.await("a or b leads", () -> a.leadership() != null || b.leadership() != null);
-      // A new leader learns of the failure only from c's heartbeat reply.
+      // A newly elected leader does not know that c has stopped applying until c answers a
+      // heartbeat.
       Systems.await(
           "the leader has heard of the failure",
           () -> raft(systems, "a", "why").text().contains("c says: "));

@@ -56,7 +56,10 @@ class StoredDataTest {
 
   @TempDir Path temp;
 
-  /** Compares terms, votes, members and chain hashes with the release's own dump. */
+  /**
+   * The current log tool must print the same terms, votes, members and log hashes as the log tool
+   * of the release that wrote the data.
+   */
   @ParameterizedTest
   @EnumSource
   void events_and_snapshots_match_the_dump_of_the_release(Release release) throws IOException {
@@ -128,7 +131,8 @@ class StoredDataTest {
 
   /** The recovery also preserves the events of the application's own persistent actor. */
   @Test
-  void the_last_member_recovers_its_groups() throws Exception {
+  void the_groups_of_an_old_release_are_recovered_from_a_single_surviving_member()
+      throws Exception {
     Release.V0_1_0.unpack("nodes.zip", temp);
     try (LostMajority lost = LostMajorityTest.inspectSurvivors(temp.resolve("a"))) {
       lost.recoverInPlace(new Random(1)::nextLong);
@@ -164,8 +168,8 @@ class StoredDataTest {
 
       RaftGroup d = groups.get(3);
       Systems.await("a is removed", () -> remove(d, "a"));
-      // Nodes b and c are a majority, so d may get the reply before it gets the entry that removes
-      // a.
+      // Nodes b and c are a majority, so node d may get the reply to its request before it gets the
+      // entry that removes node a.
       Systems.await(
           "d knows that a is removed", () -> configuration(d).member(NodeId.of("a")) == null);
       assertThat(configuration(d).members())

@@ -134,9 +134,10 @@ class StoredGroupsTest {
   }
 
   /**
-   * Checks that the group has read the size limit for idempotency keys, which releases from 0.4.0
-   * on store in the data. The limit of 2 MiB cannot come from this test's setting: a group adopts
-   * the setting only when its keys fill a quarter of it, and these keys fill less.
+   * Checks that the group has read its size limit for idempotency keys from the stored data, which
+   * contains the limit since release 0.4.0. This test also configures a limit of 2 MiB, but that
+   * setting has no effect here. A group adopts the configured limit only when its keys fill a
+   * quarter of it, and the stored keys fill less.
    */
   private static void checkKeyLimit(Node node, Release release) {
     long limit = release.compareTo(Release.V0_4_0) >= 0 ? 2 << 20 : KeyRoom.FIRST_LIMIT_BYTES;

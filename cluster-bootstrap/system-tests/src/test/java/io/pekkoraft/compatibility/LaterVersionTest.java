@@ -6,8 +6,9 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the source patches of {@link LaterVersion} still apply. {@link MixedVersionsIT} needs
- * them, but runs too rarely to detect an outdated patch early.
+ * {@link LaterVersion} patches the source code to simulate a future release. This test checks that
+ * the patches still apply. {@link MixedVersionsIT} needs them, but runs too rarely to detect an
+ * outdated patch early.
  */
 class LaterVersionTest {
   @Test

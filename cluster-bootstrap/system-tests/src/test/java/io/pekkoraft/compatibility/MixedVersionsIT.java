@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs members of several versions in one group, and upgrades them one by one under client load.
- * The versions are the newest release, the current build with and without the feature {@code
- * results}, and a {@link LaterVersion}.
+ * The versions are the newest release, the current build with and without the optional protocol
+ * feature {@code results}, and a simulated future release ({@link LaterVersion}).
  *
- * <p>{@code -Draft.versions.seconds=N} first injects faults for N seconds. Each fault hits one
- * member, and each restart uses a random version.
+ * <p>With {@code -Draft.versions.seconds=N}, the test injects faults for N seconds before the
+ * upgrades. Each fault hits one member, and each restart uses a random version.
  */
 @Tag("extended")
 class MixedVersionsIT {
@@ -138,8 +138,8 @@ class MixedVersionsIT {
     faults.counts().forEach((kind, count) -> figures.add("faults: " + kind, count));
     figures.write();
     assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
-    assertThat(verdict.number(4)).as("verdicts unknown").isZero();
-    assertThat(verdict.number(8)).as("given up").isZero();
+    assertThat(verdict.number(4)).as("linearizability verdicts unknown").isZero();
+    assertThat(verdict.number(8)).as("increments given up without an answer").isZero();
   }
 
   /** Returns the output lines that report an undecodable message. */

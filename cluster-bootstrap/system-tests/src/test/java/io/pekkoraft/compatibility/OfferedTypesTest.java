@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks that released enums, sealed types and records have not grown. An added constant, case or
- * component breaks a user's exhaustive {@code switch} or record pattern. japicmp checks the rest of
- * these types, but treats additions as compatible.
+ * component breaks a user's exhaustive {@code switch} or record pattern. japicmp finds all other
+ * incompatible changes to these types, but treats additions as compatible.
  *
  * <p>A sealed type that was released with an internal case may gain further internal cases, because
  * users of the public API cannot write an exhaustive switch over it.
@@ -78,8 +78,8 @@ class OfferedTypesTest {
           "testkit.Counters$Kind");
 
   /**
-   * Returns the incompatible changes made up to 0.3.0. Do not extend these lists: put new values
-   * and cases into a new type.
+   * Returns the incompatible changes made up to 0.3.0. Do not extend the lists above: put new
+   * values and cases into a new type.
    */
   private static List<String> knownBreaks(Release release) {
     List<String> names = new ArrayList<>();
@@ -116,7 +116,8 @@ class OfferedTypesTest {
   }
 
   @Test
-  void each_type_with_a_known_break_is_covered_by_a_later_baseline() throws Exception {
+  void each_type_with_a_known_incompatible_change_is_still_checked_against_release_0_3_0()
+      throws Exception {
     Set<String> fixed = partsByType(Release.V0_3_0).keySet();
     for (Release release : Release.values()) {
       assertThat(knownBreaks(release)).isSubsetOf(fixed);
@@ -189,7 +190,10 @@ class OfferedTypesTest {
     return names;
   }
 
-  /** Finds a class in the baselines if they have it, and otherwise in the present build. */
+  /**
+   * Returns a class loader that looks for a class first in the release's jars, and then in the
+   * current build.
+   */
   private static URLClassLoader loader(List<Path> jars) throws IOException {
     List<URL> urls = new ArrayList<>();
     for (Path jar : jars) {

@@ -75,9 +75,13 @@ class ProceduresIT {
     kill(IDS);
   }
 
-  /** Only the upgrade from 0.3.0 brings a new version of the journal. */
+  /**
+   * Starts from 0.3.0, because only the upgrade from that release brings a new version of the
+   * journal's state machine. The setting {@code without-features} keeps the group on the old
+   * version.
+   */
   @Test
-  void an_upgrade_with_the_version_held_is_taken_back_after_all_members_have_run_it()
+  void an_upgrade_of_all_members_can_be_rolled_back_if_the_new_features_were_disabled()
       throws Exception {
     String old = ReleaseBuild.build(Release.V0_3_0, directory.resolve("release"));
     start(old, "abc", "abc");

@@ -95,8 +95,8 @@ class ReleasedProgramsIT {
   }
 
   /**
-   * Also covers {@code pekko-raft-parent}, which the inventory example imported as its BOM before
-   * 0.3.0.
+   * This also tests the artifact {@code pekko-raft-parent}, because the inventory example imported
+   * it as its BOM before 0.3.0.
    */
   @ParameterizedTest
   @MethodSource("projectsWithTests")
@@ -190,8 +190,8 @@ class ReleasedProgramsIT {
   }
 
   /**
-   * Builds and runs the example that {@code bin/release} uses. The properties select its
-   * dependency.
+   * Builds and runs the example with which {@code bin/release} checks a release. The properties
+   * select the artifact on which the example depends.
    */
   private void runWithOneDependency(Release release, String main, String... properties)
       throws IOException {
@@ -222,7 +222,7 @@ class ReleasedProgramsIT {
 
   @ParameterizedTest
   @MethodSource("sinceTheJournal")
-  void the_scala_application_gets_its_answer(Release release) throws IOException {
+  void the_scala_application_gets_an_answer_from_its_group(Release release) throws IOException {
     Path project = project(release, SCALA_SHOP);
     assertThat(maven(project, "process-classes")).contains("apples: Success(5)");
   }
@@ -293,7 +293,8 @@ class ReleasedProgramsIT {
         String text =
             Files.readString(pom)
                 .replace(">" + property(root, "version") + "<", ">" + ProductVersion.get() + "<");
-        // The release's build filled in these versions of plugins and libraries from its root POM.
+        // The POM has placeholders for the versions of plugins and libraries. Fill them in from the
+        // root POM, as the release's build did.
         Files.writeString(
             pom,
             Pattern.compile("@([a-z.]+)@")

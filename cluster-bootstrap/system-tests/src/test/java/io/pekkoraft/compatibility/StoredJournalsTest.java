@@ -56,8 +56,8 @@ class StoredJournalsTest {
   private static final String SETTINGS = Shop.SETTINGS + "pekko-raft.node.cluster = stored\n";
 
   /**
-   * Each item exists under both names: "early" was written before node a's snapshots, "late" after
-   * them.
+   * Each kind of stored data, such as a cart or a price, exists under both names. The "early" data
+   * was written before node a's snapshots, and the "late" data after them.
    */
   private static final List<String> NAMES = List.of("early", "late");
 
@@ -81,7 +81,7 @@ class StoredJournalsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void a_cluster_with_a_partitioned_journal_gets_new_leases_and_goes_on(Release release)
+  void a_cluster_with_a_partitioned_journal_gets_new_node_leases_and_accepts_writes(Release release)
       throws IOException {
     release.unpack(PARTITIONED, temp);
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
@@ -155,7 +155,7 @@ class StoredJournalsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void a_placed_journal_keeps_its_placement_and_goes_on(Release release) throws IOException {
+  void a_placed_journal_keeps_its_placement_and_accepts_writes(Release release) throws IOException {
     release.unpack(PLACED, temp);
     String[] ids = {"a", "b", "c", "d", "e"};
     try (Systems systems = new Systems(temp, ids)) {
@@ -174,7 +174,10 @@ class StoredJournalsTest {
     return SETTINGS + "pekko-raft.journal { replicas = 3, zone = zone-%s }".formatted(id);
   }
 
-  /** The directory {@code backups} has single files, and {@code sets} has a backup set. */
+  /**
+   * In each archive, the directory {@code backups} has one backup file per group, and {@code sets}
+   * has a backup set that covers several groups.
+   */
   static Stream<Arguments> archives() {
     return Stream.concat(backups(Release.V0_3_0, "backups"), backups(Release.V0_4_0, "sets"));
   }
@@ -250,7 +253,8 @@ class StoredJournalsTest {
     }
     get(Shop.prices(node.system).upsertObject("Price|ann-early", 3, "2.70", "prices"));
 
-    // The projection had handled the early events, which are the first half.
+    // When the data was stored, the projection had handled only the "early" events, which are the
+    // first half of all events.
     List<String> events = stored("events");
     String lastHandled = events.get(events.size() / 2 - 1);
     List<String> handled = new CopyOnWriteArrayList<>();

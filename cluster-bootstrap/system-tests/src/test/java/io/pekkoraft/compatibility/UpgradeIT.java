@@ -49,7 +49,10 @@ class UpgradeIT {
   private static final List<String> ALL = List.of("a", "b", "c", "old-client", "new-client");
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** With the timeouts of 0.3.0, a silent node stops or is expelled well within this time. */
+  /**
+   * With the downing timeouts of 0.3.0, a node that has lost contact stops its entities or is
+   * expelled well within this time.
+   */
   private static final Duration BEYOND_OLD_TIMES = Duration.ofSeconds(8);
 
   /** With the current timeouts, a silent node is expelled only long after this time. */
@@ -142,8 +145,8 @@ class UpgradeIT {
 
   /**
    * Upgrades the members while they and one client of each version run {@link UpgradedApplication}.
-   * Both versions take a turn as leader. Few log entries are retained, so a restarted member needs
-   * a snapshot from the other version.
+   * Each version leads the group for a while. Few log entries are retained, so a restarted member
+   * needs a snapshot from the other version.
    */
   private void upgradeMembers(String previous) throws Exception {
     for (String id : ALL) {
@@ -194,12 +197,13 @@ class UpgradeIT {
 
   /**
    * The nodes run sharded persistent entities with the replicated journal and node leases ({@link
-   * ShardedApplication}). Every cart moves at least once, and recovers from what the other version
-   * has stored.
+   * ShardedApplication}). Every entity (a shopping cart) moves to another node at least once, and
+   * recovers from the events that the other version has stored.
    */
   private void upgradeCluster(String previous) throws Exception {
     application = ShardedApplication.class;
-    // A long timeout lets 0.3.0 run on a slow machine, and is harmless since no node is killed.
+    // A long downing timeout lets 0.3.0 run on a slow machine. It does not slow the test down,
+    // because no node is killed.
     downingSettings = "pekko-raft.downing.stop-after = 20 s\n";
     for (String id : MEMBERS) {
       start(id, previous);
@@ -212,9 +216,9 @@ class UpgradeIT {
   }
 
   /**
-   * In 0.3.0, the coordination leader expels a silent node after 1.6 s. While any voter runs that
-   * version, an upgraded node that loses contact must therefore stop its entities within that time.
-   * An upgraded leader uses the new, longer timeout for nodes of both versions.
+   * In 0.3.0, the leader of the coordination group expels a silent node after 1.6 s. While any
+   * voter runs that version, an upgraded node that loses contact must therefore stop its entities
+   * within that time. An upgraded leader uses the new, longer timeout for nodes of both versions.
    */
   @Test
   @Tag("extended")
@@ -360,7 +364,7 @@ class UpgradeIT {
 
     MEMBERS.forEach(id -> process(id).process().tell("leader any"));
     kill("a");
-    // Without a wake-up, the followers would sleep for 35 s.
+    // The loss of the leader must wake the followers. Otherwise they would sleep for 35 s.
     assertThat(board.await(this::hasLeader, Duration.ofSeconds(20)))
         .as("a leader is elected without a request; logs in %s", directory)
         .isTrue();
@@ -373,7 +377,7 @@ class UpgradeIT {
     requireAwakeUnder("b");
     write("a");
     await(
-        "the old member is handed its share",
+        "the old member leads its share of the groups",
         () -> process("a").said("status").stream().anyMatch(one -> one.number(FURTHER_LED) >= 2));
   }
 
@@ -426,7 +430,10 @@ class UpgradeIT {
     running.remove(id);
   }
 
-  /** Each addition took effect once, and the lock had one holder at a time. */
+  /**
+   * Checks that each addition to the counter took effect once, and that the lock had one holder at
+   * a time.
+   */
   private void checkRounds() {
     assertThat(rounds.stream().map(round -> round.number(0)).sorted())
         .as("the values of the counter")
@@ -435,7 +442,7 @@ class UpgradeIT {
             rounds.stream()
                 .sorted(Comparator.comparingLong(round -> round.number(1)))
                 .map(round -> round.number(2)))
-        .as("what the holders of the lock read, in the order of their tokens")
+        .as("the values that the holders of the lock read, in the order of their tokens")
         .containsExactlyElementsOf(LongStream.range(0, rounds.size()).boxed().toList());
   }
 

@@ -84,7 +84,7 @@ class WireTest {
           entry("answer", QuestionExamples::reencodeAnswer),
           entry("head", head -> head));
 
-  /** The kinds without a frame and checksum. */
+  /** The kinds of messages that are not wrapped in a {@link Frame}, and so have no checksum. */
   private static final List<String> PLAIN = List.of("question", "answer", "head");
 
   /**
@@ -125,11 +125,16 @@ class WireTest {
     Map<String, String> today = new TreeMap<>();
     examples().forEach((example, encoded) -> today.put(example, HEX.formatHex(encoded)));
     assertThat(today)
-        .as("-Draft.wire.record=true records it; first read 'Side by side' in docs/format.md")
+        .as(
+            "-Draft.wire.record=true records the new encoding; first read 'Side by side' in"
+                + " docs/format.md")
         .isEqualTo(read(RECORDED));
   }
 
-  /** Fields added since the release follow the old ones, so the old body must be a prefix. */
+  /**
+   * Decodes each message of the release and encodes it again. Fields added since the release follow
+   * the old ones, so the old body must be a prefix of the new body.
+   */
   @ParameterizedTest
   @MethodSource("releases")
   void the_messages_of_a_release_can_be_decoded(Release release) throws IOException {

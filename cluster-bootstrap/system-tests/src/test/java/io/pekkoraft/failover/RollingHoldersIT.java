@@ -32,7 +32,7 @@ class RollingHoldersIT {
   private final List<Integer> ports = FreePorts.take(IDS.size());
   private final ChildProcesses processes = new ChildProcesses();
 
-  /** The time of the latest report, keyed by node id and report kind. */
+  /** The time of the latest report from each child process, keyed by node id and report kind. */
   private final Map<String, Long> reported = new ConcurrentHashMap<>();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -44,7 +44,8 @@ class RollingHoldersIT {
   }
 
   @Test
-  void a_lock_and_a_latch_move_within_a_second_of_each_signal() throws IOException {
+  void a_lock_and_a_latch_move_to_the_next_process_within_a_second_of_each_sigterm()
+      throws IOException {
     for (String id : IDS) {
       start(id);
     }

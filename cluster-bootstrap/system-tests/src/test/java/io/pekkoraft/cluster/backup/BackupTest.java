@@ -113,7 +113,9 @@ class BackupTest {
       assertThat(directory.resolve("a.kept-1")).isDirectory();
 
       RaftGroup again = start(systems, "a", "");
-      assertThat(Systems.count(again, "order 5")).as("without order 4").isEqualTo(4);
+      assertThat(Systems.count(again, "order 5"))
+          .as("the count, which lacks order 4 because that came after the backup")
+          .isEqualTo(4);
       assertThat(once(again)).as("the deduplicated command").isEqualTo(first);
 
       RaftGroup old = start(systems, "b", "");
@@ -294,8 +296,8 @@ class BackupTest {
   }
 
   /**
-   * Runs an hourly schedule that keeps two backups. Returns its last report, which is empty on
-   * success.
+   * Runs an hourly schedule that keeps two backups. Returns the last problem that the schedule
+   * reported, or an empty string if its last backup succeeded.
    */
   private static String schedule(RaftGroup group, Path backups, int firstHour, int lastHour) {
     Systems.await("the member leads", () -> group.leadership() != null);
@@ -359,8 +361,8 @@ class BackupTest {
       assertThat(restore(0, backups, "--into", directory.resolve("b"), "--id", "b"))
           .contains("passed over: the backups from before", "bytes: " + all.get(3));
 
-      // The operator reverts to the first group. Its schedule writes no backups, because a restore
-      // would ignore them and use the backups of the later group.
+      // The operator goes back to the original group's data directory. That group's schedule writes
+      // no backups, because a restore would ignore them and use the backups of the restored group.
       systems.kill("a");
       Files.move(systems.data("a"), directory.resolve("restored"));
       Files.move(directory.resolve("a.kept-1"), systems.data("a"));
@@ -410,7 +412,10 @@ class BackupTest {
     assertThat(FormedGroups.in(into)).isNotEmpty().allMatch(between::isReplacedBy);
   }
 
-  /** If two restores happen in the same second, the one with the greater random number wins. */
+  /**
+   * Each restore draws a random number. If two restores happen in the same second, the one with the
+   * greater number counts as the later one.
+   */
   @ParameterizedTest
   @CsvSource({"1, 1", "0, 2000"})
   void a_member_from_an_earlier_restore_stops_when_it_meets_a_later_restore(
@@ -449,7 +454,7 @@ class BackupTest {
   }
 
   @Test
-  void a_restore_can_be_retried_after_an_invalid_cluster_name() throws Exception {
+  void a_restore_that_failed_because_of_an_invalid_cluster_name_can_be_retried() throws Exception {
     Path file = backup();
     Path into = directory.resolve("b");
     assertThat(restore(2, file, "--into", into, "--id", "b", "--cluster", "my trial"))

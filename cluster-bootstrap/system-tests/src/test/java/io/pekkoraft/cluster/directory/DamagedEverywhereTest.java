@@ -113,8 +113,8 @@ public class DamagedEverywhereTest {
   }
 
   /**
-   * Adds the log's records to the parts. A record with entries is named after its first entry's
-   * index, because its sequence number differs between members.
+   * Adds the records of the write-ahead log to the parts. A record with Raft entries is named after
+   * the index of its first entry, because the record's sequence number differs between members.
    */
   private record Events(Parts parts, Path data) implements LogInspection.Visitor {
     @Override
@@ -151,7 +151,8 @@ public class DamagedEverywhereTest {
   }
 
   /**
-   * Returns the index and chain hash of each group's last entry. Equal results imply equal logs.
+   * Returns the index and chain hash of each group's last entry. That hash covers all earlier
+   * entries too, so equal results imply equal logs.
    *
    * @param without the number of trailing entries to ignore
    */
@@ -210,7 +211,7 @@ public class DamagedEverywhereTest {
         "snapshot of kv: a c; descriptor of kv: b; kv, formation 1: b; kv, formation 2: b",
         "descriptor of kv: a b c"
       })
-  void the_log_and_the_snapshot_remain_usable_without_their_descriptor(String damage)
+  void a_members_log_and_snapshot_remain_usable_if_the_snapshot_descriptor_is_damaged(String damage)
       throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Map<String, String> intact = ends(directory.resolve("a"), 0);
@@ -220,7 +221,8 @@ public class DamagedEverywhereTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"identity: a", "descriptor of kv: a"})
-  void the_only_intact_snapshot_is_used_even_if_its_log_is_lost(String more) throws IOException {
+  void the_only_intact_snapshot_is_used_even_if_its_member_has_lost_its_log(String more)
+      throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Map<String, String> intact = ends(directory.resolve("a"), 0);
     damage("snapshot of kv: b c; " + more);

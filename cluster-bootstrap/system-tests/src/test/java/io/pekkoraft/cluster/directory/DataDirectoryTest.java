@@ -53,7 +53,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_group_directory_is_reported_as_new_only_the_first_time_even_without_a_start_marker()
+  void a_group_directory_is_reported_as_new_only_once_even_if_it_was_not_marked_as_started()
       throws IOException {
     try (DataDirectory data = open(temporary.resolve("data"), "a", 1)) {
       assertThat(data.group("counter").isNew()).isTrue();
@@ -62,11 +62,13 @@ class DataDirectoryTest {
   }
 
   /**
-   * If the deletion stayed pending on case-insensitive storage, the new group would find the old
-   * group's files, and the deletion would later remove the new group's files.
+   * On case-insensitive storage, the groups 'counter' and 'Counter' share one directory. If the
+   * deletion of 'counter' stayed pending, 'Counter' would find the old files, and the deletion
+   * would later remove the new ones.
    */
   @Test
-  void a_deletion_is_completed_before_the_name_is_reused_in_a_different_case() throws IOException {
+  void a_group_is_fully_deleted_before_its_name_is_reused_with_other_capitalization()
+      throws IOException {
     Path path = temporary.resolve("data");
     try (DataDirectory data = open(path, "a", 1)) {
       data.group("counter").markStarted();
@@ -103,7 +105,7 @@ class DataDirectoryTest {
     }
   }
 
-  /** A deletion runs on a thread of its own, which may outlive the actor system. */
+  /** A group's files are deleted on a separate thread, which may outlive the actor system. */
   @Test
   void a_deletion_does_not_continue_after_the_directory_is_closed() throws IOException {
     Path path = temporary.resolve("data");
@@ -145,7 +147,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void links_are_refused() throws IOException {
+  void a_data_directory_that_is_or_contains_a_symbolic_link_is_refused() throws IOException {
     Path real = Files.createDirectory(temporary.resolve("real"));
     Path link = Files.createSymbolicLink(temporary.resolve("link"), real);
     refused(() -> open(link, "a", 1), "is a symbolic link");
@@ -192,7 +194,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_directory_with_other_things_in_it_is_left_alone() throws IOException {
+  void a_directory_with_unrelated_files_is_refused_and_left_unchanged() throws IOException {
     Path home = Files.createDirectory(temporary.resolve("home"));
     Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.createFile(home.resolve("letters"));
@@ -316,7 +318,7 @@ class DataDirectoryTest {
 
   @ParameterizedTest
   @EnumSource
-  void the_log_identifies_a_directory_whose_identity_file_is_damaged(Damage damage)
+  void the_log_identifies_the_owner_of_a_directory_whose_identity_file_is_damaged(Damage damage)
       throws IOException {
     Release.V0_1_0.unpack("nodes.zip", temporary);
     Path path = temporary.resolve("a");

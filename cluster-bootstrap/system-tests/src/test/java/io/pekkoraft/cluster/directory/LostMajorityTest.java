@@ -159,7 +159,7 @@ public class LostMajorityTest {
   }
 
   @Test
-  void a_joiner_finds_a_survivor_that_was_recovered_on_another_machine() throws Exception {
+  void a_joining_node_finds_a_recovered_survivor_at_its_new_address() throws Exception {
     try (Systems systems = new Systems(directory, "a", "b")) {
       RaftGroup a = counter(systems, "a", "");
       counter(systems, "b", "");
@@ -206,7 +206,8 @@ public class LostMajorityTest {
   }
 
   @Test
-  void a_surviving_directory_is_rejected_as_the_target_before_a_plan_is_shown() throws IOException {
+  void a_recovery_into_a_survivors_own_directory_is_rejected_before_a_plan_is_shown()
+      throws IOException {
     Release.V0_1_0.unpack("nodes.zip", directory);
     String survivor = directory.resolve("a").toString();
     ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -216,7 +217,7 @@ public class LostMajorityTest {
   }
 
   @Test
-  void the_plan_ranks_the_survivors_and_recovery_is_refused_if_a_majority_is_intact()
+  void the_recovery_plan_names_the_best_survivor_and_recovery_is_refused_if_a_majority_is_intact()
       throws Exception {
     Release.V0_1_0.unpack("nodes.zip", directory);
     Path a = directory.resolve("a");

@@ -98,7 +98,10 @@ class LostMajorityWithStoresTest {
     return member.status().toCompletableFuture().join();
   }
 
-  /** Commits the store, and waits until the log is compacted up to that point. */
+  /**
+   * Makes the member commit its state to its store, and waits until the log is compacted up to the
+   * last entry that the store covers.
+   */
   private static void commit(RaftGroup member, Path data) {
     List<String> before = descriptors(data);
     member.snapshot(TIMEOUT).toCompletableFuture().join();
@@ -199,8 +202,9 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void the_plan_reports_lost_entries_if_the_survivor_with_the_newest_store_is_not_listed_first()
-      throws IOException {
+  void
+      the_recovery_plan_reports_lost_entries_if_the_survivor_with_the_newest_store_is_not_listed_first()
+          throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
       RaftGroup a = start(systems, "a", "");
       RaftGroup b = start(systems, "b", "");
@@ -224,7 +228,7 @@ class LostMajorityWithStoresTest {
     }
   }
 
-  /** Starts a process with an empty data directory, and the store that it had before. */
+  /** Starts a joining node that has an empty data directory but keeps its old store. */
   private RaftGroup join(Systems systems, String id) throws IOException {
     Files.move(systems.data(id), Files.createTempDirectory(directory, id).resolve("kept"));
     return start(systems, id, "pekko-raft.node.join = true");
@@ -262,7 +266,7 @@ class LostMajorityWithStoresTest {
       assertThat(status(joiner).reason()).contains("store was written by", "with an empty store");
       assertThat(joiner.snapshot(TIMEOUT).toCompletableFuture()).failsWithin(TIMEOUT);
 
-      // Even a snapshot with a higher index does not replace the store.
+      // Node b keeps its store even when the leader's snapshot has a higher index than that store.
       Systems.awaitVoter(a, "b");
       count(a, 7, 40);
       commit(a, systems.data("a"));

@@ -59,8 +59,8 @@ class ResignationTest {
   }
 
   /**
-   * Runs the last shutdown phases. The node is isolated before it exits, so that the others cannot
-   * detect the exit from its closed port.
+   * Runs the last shutdown phases. The node is isolated before it exits, so that its closed port
+   * does not tell the other nodes that it has exited.
    */
   private void leave() {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(cluster.system("a"));
@@ -116,7 +116,8 @@ class ResignationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_busy_node_advises_longer_shutdown_timeouts_except_in_a_full_shutdown(boolean isPrepared) {
+  void a_node_that_leaves_while_busy_advises_longer_timeouts_unless_the_whole_cluster_shuts_down(
+      boolean isPrepared) {
     DowningStatus status = DowningStatus.of(cluster.system("a"));
     if (isPrepared) {
       leaver.prepareForFullShutdown();

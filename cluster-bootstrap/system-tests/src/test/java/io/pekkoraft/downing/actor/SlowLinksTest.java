@@ -88,7 +88,9 @@ class SlowLinksTest {
         () -> cluster.names().stream().allMatch(name -> status(name).state() == State.RUNNING));
   }
 
-  /** The delay grows in steps that are too small to cause an election. */
+  /**
+   * Delays the selected messages. The delay grows in steps that are too small to cause an election.
+   */
   private void slowDown(Predicate<Flight> which, int roundTripMillis) {
     for (int millis = 0; millis < roundTripMillis; millis += 100) {
       cluster.network().delay(which, Duration.ofMillis(50));
@@ -145,7 +147,7 @@ class SlowLinksTest {
   }
 
   @Test
-  void a_leader_with_a_slow_link_to_one_follower_stays() {
+  void a_leader_with_a_slow_link_to_one_follower_keeps_leading() {
     long term = group().term();
     String leader = leader();
     String far = cluster.names().get(cluster.names().indexOf(leader) == 0 ? 1 : 0);
@@ -164,7 +166,7 @@ class SlowLinksTest {
   }
 
   @Test
-  void a_leader_that_was_elected_on_a_slow_network_stays_until_it_is_cut_off() {
+  void a_leader_that_was_elected_on_a_slow_network_keeps_leading_until_it_is_cut_off() {
     cluster.network().delay(flight -> true, Duration.ofMillis(600));
     cluster.elapse(Duration.ofSeconds(20));
     assertThat(leader()).isIn(cluster.names());

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares our singleton with Pekko's in real processes. It counts lost messages, cancelled timers
- * that fired, and work done after a successor started. It needs an idle machine: {@code mvn -pl
- * :system-tests -am verify -Dtest=None -Dit.test=BusySingletonIT}.
+ * that fired, and work that an instance did after its successor had started. It needs an idle
+ * machine: {@code mvn -pl :system-tests -am verify -Dtest=None -Dit.test=BusySingletonIT}.
  */
 @Tag("extended")
 @Tag("downing")
@@ -85,8 +85,8 @@ class BusySingletonIT {
   void a_rolling_migration_from_pekkos_singleton_never_runs_two_instances() throws IOException {
     cluster.start(Stage.BEFORE_MOVE, Program.CLASS_PATH);
     for (Stage stage : List.of(Stage.FIRST_RELEASE, Stage.SECOND_RELEASE)) {
-      // Node a hosts the singleton at first. Update it last, so that its old instance runs while
-      // other nodes are already updated.
+      // Node a hosts the singleton at first. Update that node last, so that the old instance still
+      // runs when the other nodes are already updated.
       for (String id : List.of("c", "b", "a")) {
         cluster.update(id, stage, Duration.ofSeconds(1));
       }

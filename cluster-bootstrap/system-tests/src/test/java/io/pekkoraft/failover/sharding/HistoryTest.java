@@ -16,7 +16,7 @@ class HistoryTest {
   }
 
   @Test
-  void a_handler_that_begins_after_the_successor_has_begun_is_a_violation() {
+  void a_handler_that_begins_after_its_entity_has_moved_to_another_node_is_a_violation() {
     move("x", 1);
     assertThat(history.violations()).isEmpty();
     history.began("a", "x", 1, new Handler(19, 50), 1);
@@ -24,7 +24,8 @@ class HistoryTest {
   }
 
   @Test
-  void the_lenient_check_allows_a_late_handler_only_if_it_took_its_message_before_the_takeover() {
+  void
+      the_check_for_any_machine_allows_a_handler_after_a_move_only_if_its_message_was_dequeued_before() {
     move("x", 1);
     history.began("a", "x", 1, new Handler(19, 50), 1);
     assertThat(history.violationsOnAnyMachine()).isEmpty();
@@ -39,7 +40,8 @@ class HistoryTest {
   }
 
   @Test
-  void a_late_handler_is_allowed_only_if_its_message_was_dequeued_before_the_freeze_ended() {
+  void
+      a_frozen_node_may_run_a_handler_after_a_move_only_if_it_dequeued_the_message_before_resuming() {
     move("x", 1);
     history.froze(new Freeze("a", 20, 40));
     history.began("a", "x", 1, new Handler(19, 50), 1);
@@ -50,7 +52,7 @@ class HistoryTest {
   }
 
   @Test
-  void a_single_message_dequeued_after_the_freeze_is_a_violation() {
+  void it_is_a_violation_if_a_node_dequeues_even_one_message_for_a_moved_entity_after_a_freeze() {
     move("x", 1);
     history.froze(new Freeze("a", 20, 40));
     history.began("a", "x", 1, new Handler(41, 42), 1);

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three processes with sharded, event-sourced entities, the replicated journal and downing, all
- * with their default timeouts. Under continuous writes, a leader is killed, frozen and cut off.
- * Each fault lasts until the other two nodes serve all entities, which takes 45 s after a freeze or
- * a cut.
+ * with their default timeouts. Under continuous writes, the test injects three faults in turn: it
+ * kills a group's leader, freezes one, and cuts one off. Each fault lasts until the other two nodes
+ * serve all entities, which takes 45 s after a freeze or a cut.
  */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the relays read /proc")
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JournalWithDowningIT {
   private static final List<String> IDS = ShardedCluster.ids(3);
   private static final int SHARDS = 6;
-  private static final int ENTITIES = SHARDS + 1; // one is a singleton
+  private static final int ENTITIES = SHARDS + 1; // one per shard, plus a singleton
 
   /**
    * The limit of pending writes per entity and node. Without it, a slow machine never clears the

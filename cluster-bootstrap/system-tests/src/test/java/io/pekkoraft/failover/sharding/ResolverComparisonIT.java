@@ -88,7 +88,7 @@ class ResolverComparisonIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("faults")
-  void no_count_is_worse_than_with_the_resolver(Fault fault) throws Exception {
+  void a_fault_causes_no_greater_losses_than_with_the_resolver(Fault fault) throws Exception {
     onBothSides(
         side -> {
           side.prepare();
@@ -120,11 +120,11 @@ class ResolverComparisonIT {
   }
 
   /**
-   * Returns how far our loss may exceed the resolver's. Our waits may be longer by {@link
-   * #TOLERANCE}. We may also repeat as many more events, and lose as many more messages, as are
-   * processed in that time, but only if the resolver had such losses too. Lost messages are also
-   * tolerated if the resolver lost an entity, because Pekko can drop messages whenever an entity
-   * moves.
+   * Returns by how much a loss with pekko-raft may exceed the same loss with the resolver. Waiting
+   * times may be longer by {@link #TOLERANCE}. For repeated events and lost messages, the allowance
+   * is the number that are processed in that time, but only if the resolver had such losses too.
+   * Lost messages are also tolerated if the resolver lost an entity, because Pekko can drop
+   * messages whenever an entity moves.
    */
   private static long tolerance(Loss loss, Map<Loss, Long> theirs) {
     long millis = TOLERANCE.toMillis();
@@ -134,7 +134,7 @@ class ResolverComparisonIT {
       case REPEATED_EVENTS ->
           count(theirs, loss) == 0 ? 0 : millis / JdbcProjections.TRANSACTION.toMillis();
       // Each of the three nodes sends a third of its requests to any one node, so that node
-      // receives one request per interval.
+      // receives one request every WRITE_EVERY_MILLIS.
       case MESSAGES ->
           count(theirs, loss) + count(theirs, Loss.ENTITIES) == 0
               ? 0

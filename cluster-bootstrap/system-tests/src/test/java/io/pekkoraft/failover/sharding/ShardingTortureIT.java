@@ -123,14 +123,15 @@ class ShardingTortureIT {
 
   /**
    * Voters b and c freeze. The other nodes make up at least half of the Cluster, and include the
-   * node with the lowest address.
+   * node with the lowest address, so the Split Brain Resolver would keep them and down b and c.
    */
   @Test
   @SuppressWarnings("try") // the try block only limits how long the freeze lasts
   void no_process_exits_when_a_majority_of_voters_freezes_for_a_minute() throws Exception {
     start(Downing.RAFT);
-    // Write slowly, because the requests of sweep() queue behind all writes of this minute.
-    // At the usual rate, the test would mostly measure how fast 2,400 queued writes are handled.
+    // Write slowly during the freeze. Afterwards sweep() asks every entity, and its requests queue
+    // behind all writes that were made during the freeze. At the usual rate, the test would mostly
+    // measure how fast 2,400 queued writes are handled.
     cluster.writeEvery(500);
     try (Frozen second = Frozen.of(cluster.process("b").pid())) {
       freeze("c", Duration.ofMinutes(1));
@@ -177,7 +178,8 @@ class ShardingTortureIT {
   }
 
   @Test
-  void three_rolling_restarts_switch_from_the_split_brain_resolver() throws Exception {
+  void three_rolling_restarts_switch_a_cluster_from_the_split_brain_resolver_to_raft_downing()
+      throws Exception {
     start(Downing.SBR);
     roll(Downing.SWITCH_PREPARED, 2);
     roll(Downing.SWITCH_GATED, 3);
@@ -188,14 +190,14 @@ class ShardingTortureIT {
     long killed = System.nanoTime();
     cluster.process(oldest).end();
     assertThat(Duration.ofNanos(cluster.sweep(cluster.others(oldest)).orElseThrow() - killed))
-        .as("sooner than the Split Brain Resolver could decide")
+        .as("the entities answer sooner than the Split Brain Resolver could decide")
         .isLessThan(Duration.ofSeconds(20));
     check("kill");
   }
 
   /**
-   * Restarts the nodes one by one. The oldest comes last, because Pekko moves its singletons to the
-   * oldest node.
+   * Restarts the nodes one by one. The oldest node comes last, because Pekko runs singletons on the
+   * oldest node, and so they move only once.
    */
   private void roll(Downing downing, int appVersion) throws Exception {
     cluster.configure(downing, appVersion);

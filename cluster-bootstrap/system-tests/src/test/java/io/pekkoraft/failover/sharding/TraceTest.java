@@ -22,7 +22,7 @@ class TraceTest {
   }
 
   @Test
-  void a_lost_entity_counts_once_but_a_missing_stop_message_counts_for_each_instance() {
+  void an_entity_counts_as_lost_only_once_but_each_instance_that_got_no_stop_message_is_counted() {
     hear("a", "started 1 x", "started 2 y");
     hear("b", "started 3 z");
     trace.begin();
@@ -68,7 +68,8 @@ class TraceTest {
   }
 
   @Test
-  void only_requests_to_non_persistent_entities_between_healthy_nodes_count_as_wait_elsewhere() {
+  void
+      the_wait_elsewhere_figure_covers_only_requests_between_healthy_nodes_to_non_persistent_entities() {
     hear("a", "started 1 plain-1", "started 2 1");
     hear("b", "started 3 plain-2");
     trace.begin();
@@ -79,7 +80,7 @@ class TraceTest {
   }
 
   @Test
-  void a_stream_is_counted_if_it_still_runs_after_its_successor_has_started() {
+  void a_stream_counts_as_running_twice_if_it_still_runs_after_its_successor_has_started() {
     hear("a", "ticked 10 19");
     hear("b", "ticked 20 21");
     assertThat(losses()).containsEntry(Loss.STREAMS, 0L);

@@ -7,7 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** All times in these tests are in milliseconds. */
+/**
+ * Tests the rules that {@link HandlerRules} checks for a singleton's message handlers. The
+ * successor of a singleton instance is the instance with the next token. A handler is <em>late</em>
+ * if it starts after the successor has started. Reports of handlers are checked in batches, called
+ * rounds. All times in these tests are in milliseconds.
+ */
 class HandlerRulesTest {
   private static final Freeze FREEZE = new Freeze("a", at(5), at(2005));
 

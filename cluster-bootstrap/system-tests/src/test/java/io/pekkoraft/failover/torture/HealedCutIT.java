@@ -24,9 +24,9 @@ class HealedCutIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /**
-   * The duration of the partition. TCP retransmits about 53 s and 106 s after the cut. With the
-   * default of 60 s, the test therefore fails if the nodes wait for the next retransmission instead
-   * of reconnecting.
+   * The duration of the partition. TCP backs off, and retransmits about 53 s and 106 s after the
+   * partition begins. With the default duration of 60 s, the test therefore fails if the nodes wait
+   * for the next retransmission instead of reconnecting.
    */
   private static final Duration CUT = Duration.ofSeconds(Long.getLong("raft.cut.seconds", 60));
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs a few rounds of {@link TortureSingleton}. It cuts links only if namespaces are available.
+ * Runs a few rounds of {@link TortureSingleton}. The test cuts links only if network namespaces are
+ * available.
  */
 @Tag("extended")
 @Tag("downing")
@@ -52,7 +53,8 @@ class TortureIT {
         rounds.add(movingRound(torture, rounds.size(), kind));
       }
 
-      // Ignore the limit on terms, because a busy machine causes elections without any fault.
+      // Ignore the rule that limits the number of new Raft terms, because a busy machine causes
+      // elections without any fault.
       assertThat(torture.rules().violations())
           .filteredOn(violation -> violation.rule() != Rule.STEADY_TERMS)
           .as("rounds: %s", rounds)

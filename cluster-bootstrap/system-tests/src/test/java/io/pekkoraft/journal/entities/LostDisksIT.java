@@ -113,7 +113,8 @@ class LostDisksIT {
   }
 
   @Test
-  void in_join_mode_only_init_forms_a_journal_even_after_all_disks_are_lost() throws Exception {
+  void nodes_in_join_mode_form_a_journal_only_on_raft_init_even_after_all_disks_are_lost()
+      throws Exception {
     start("abc", "abc", JOIN);
     await("abc", "health", said -> said.contains("raft init"));
     assertThat(init()).contains("formed: journal");

@@ -213,7 +213,7 @@ class MigrationLossesTest {
     assertThat(notes.toString().contains("dated 1970")).isEqualTo(!hasQuery);
   }
 
-  /** Keeps the last saved snapshot of each id, as the store for R2DBC does. */
+  /** Keeps only the last saved snapshot of each persistence id, as the store for R2DBC does. */
   public static final class OneForEachId extends SnapshotStore {
     private final Map<String, SelectedSnapshot> stored = new HashMap<>();
 

@@ -74,7 +74,8 @@ class MigrationMistakesTest {
   }
 
   @Test
-  void the_command_says_what_it_waits_for_and_does_not_wait_for_a_cluster() throws Exception {
+  void the_import_command_reports_its_progress_and_does_not_wait_to_join_a_pekko_cluster()
+      throws Exception {
     database.addEvents(3, "'Diary|1'", "n", "'.'");
     String node =
         """
@@ -102,7 +103,8 @@ class MigrationMistakesTest {
   }
 
   @Test
-  void a_new_journal_can_still_import_after_an_export_and_an_unlock() throws Exception {
+  void a_new_journal_still_accepts_an_import_after_a_failed_export_and_an_unlock()
+      throws Exception {
     ActorSystem<?> system = start();
     database.addEvents(3, "'Diary|1'", "n", "'.'");
     assertThatThrownBy(jdbc(system)::exportAll).isInstanceOf(OperatorException.class);

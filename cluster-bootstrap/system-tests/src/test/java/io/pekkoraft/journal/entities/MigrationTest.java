@@ -189,7 +189,10 @@ class MigrationTest {
         .containsExactly("a", "b", "c");
   }
 
-  /** Runs the same projection on either journal, until its table has the expected rows. */
+  /**
+   * Runs a projection until its table has the expected rows. The same projection runs on the JDBC
+   * journal and on the replicated journal.
+   */
   private void project(ActorSystem<?> system, String... expected) {
     var projection =
         JdbcProjection.exactlyOnce(
@@ -223,8 +226,9 @@ class MigrationTest {
   }
 
   @Test
-  void an_import_can_finish_after_an_interruption_an_election_a_late_write_and_a_large_event()
-      throws Exception {
+  void
+      an_import_can_finish_after_an_interruption_an_election_and_a_large_event_added_to_the_source()
+          throws Exception {
     source.addEvents(3000, "'Diary|' || (n % 2500)", "n", "'.'");
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       Map<String, ActorSystem<?>> members = new TreeMap<>();
@@ -321,7 +325,8 @@ class MigrationTest {
   }
 
   @Test
-  void other_plugins_are_read_and_written_through_pekko_without_their_adapters() throws Exception {
+  void other_plugins_are_migrated_through_pekkos_plugin_api_without_running_their_event_adapters()
+      throws Exception {
     String local = "pekko.persistence.snapshot-store.local";
     String states = "jdbc-durable-state-store";
     source.addEvents(150, "'Diary|long'", "1000 + 2 * n", "'.'");
