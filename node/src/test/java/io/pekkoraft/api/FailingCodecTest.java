@@ -95,7 +95,7 @@ final class FailingCodecTest {
   }
 
   @Test
-  void a_command_is_indeterminate_if_the_member_cannot_decode_it_until_an_upgrade() {
+  void a_command_that_the_member_cannot_decode_is_indeterminate_because_an_upgrade_may_apply_it() {
     Outcome why = why(propose(TEXT, TEXT, machine(unreadable(new AssertionError()), TEXT)));
     assertThat(applied).isEmpty();
     replayWithNewerCodec();
@@ -103,7 +103,10 @@ final class FailingCodecTest {
     assertThat(why).isInstanceOf(Outcome.Indeterminate.class);
   }
 
-  /** Members compare their results, and some members may still run an earlier release. */
+  /**
+   * The result must not change, because members compare their results, and some members may still
+   * run an earlier release.
+   */
   @Test
   void an_unreadable_command_has_the_same_result_as_in_earlier_releases() {
     StateMachine machine = machine(unreadable(new AssertionError()), TEXT);
@@ -135,7 +138,10 @@ final class FailingCodecTest {
     }
   }
 
-  /** Such a command would stop all members, because they have the same codec. */
+  /**
+   * If such a command were committed, it would stop all members, because they decode it with the
+   * same codec as the client.
+   */
   @Test
   void a_command_that_is_nested_too_deeply_to_be_read_back_is_rejected() {
     assertThat(why(unreadable(new StackOverflowError()), TEXT))

@@ -11,13 +11,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The tests use one thread. A task simulates blocking by running other workers inside itself. */
+/**
+ * The tests use one thread. To simulate that it blocks, a task runs the queue's other workers
+ * before it returns.
+ */
 final class CallbackQueueTest {
   private final Queue<Runnable> workers = new ArrayDeque<>();
   private final List<String> done = new ArrayList<>();
 
   @Test
-  void a_burst_of_short_tasks_wakes_two_threads() {
+  void a_burst_of_short_tasks_wakes_only_two_threads() {
     CallbackQueue queue = new CallbackQueue(workers::add, 100);
     for (int i = 0; i < 1000; i++) {
       queue.execute(() -> done.add("short"));

@@ -23,8 +23,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <em>formation</em>. The search covers requests through a local member and through a remote
  * client, and every order of answers.
  *
- * <p>{@link EpochWorld} checks two invariants. A client accepts no confirmation from an epoch once
- * it knows of a successor, and the journal's client never switches to another formation.
+ * <p>{@link EpochWorld} checks two invariants. First, a client accepts no confirmation from an
+ * epoch once it knows that epoch's successor. Second, the journal's client never switches to
+ * another formation.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

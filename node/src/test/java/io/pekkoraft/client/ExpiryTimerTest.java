@@ -94,7 +94,7 @@ class ExpiryTimerTest {
   }
 
   @Test
-  void only_a_member_with_an_overdue_request_gets_a_message() {
+  void the_timer_notifies_only_a_member_that_has_an_overdue_request() {
     RequestQueue busy = queue();
     add("idle", queue());
     add("busy", busy);
@@ -108,7 +108,7 @@ class ExpiryTimerTest {
   }
 
   @Test
-  void a_stopping_member_gets_messages_until_its_queue_is_drained() {
+  void the_timer_notifies_a_stopping_member_until_its_queue_is_drained() {
     RequestQueue queue = queue();
     add("stopping", queue);
     CompletableFuture<Done> drained = queue.drain(new Outcome.NoLeader("stopping"));

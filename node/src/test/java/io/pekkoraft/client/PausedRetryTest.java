@@ -43,7 +43,7 @@ class PausedRetryTest {
   }
 
   @Test
-  void a_request_that_ends_just_before_its_retry_is_sent_is_indeterminate() throws Exception {
+  void a_request_is_indeterminate_if_it_times_out_just_before_a_retry_is_sent() throws Exception {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),

@@ -40,7 +40,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void waiting_requests_cause_one_signal_and_are_drawn_as_one_batch() {
+  void waiting_requests_wake_the_member_once_and_are_taken_as_one_batch() {
     queue.submit(COMMAND, SECOND);
     queue.submit(COMMAND, SECOND);
     assertThat(signals).hasValue(1);
@@ -97,7 +97,7 @@ class RequestQueueTest {
    * must not, because the leader may still be parsing it.
    */
   @Test
-  void membership_and_skip_requests_stay_readable_if_they_expire_after_the_member_has_drawn_them() {
+  void membership_and_skip_requests_stay_readable_if_they_expire_after_the_member_has_taken_them() {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
     SkippedEntry skip = new SkippedEntry(7, 42);
     queue.submitMembers(members, members, SECOND);
@@ -113,7 +113,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void reads_and_changes_of_members_have_results_of_their_own_types() {
+  void reads_and_membership_changes_complete_with_their_own_outcome_types() {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
     List<Outcome> failures = new ArrayList<>();
     queue.setFailureListener(failures::add);
@@ -133,8 +133,8 @@ class RequestQueueTest {
   }
 
   /**
-   * A leader in another process, of this version or an earlier one, sends a membership refusal only
-   * as the text of a {@code Rejected} outcome.
+   * When a leader in another process refuses a membership change, it sends the refusal only as the
+   * text of a {@code Rejected} outcome. Earlier versions do the same.
    */
   @Test
   void a_membership_refusal_from_the_wire_is_decoded() {

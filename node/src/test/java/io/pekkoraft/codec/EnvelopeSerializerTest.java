@@ -83,7 +83,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void a_result_is_read_as_it_was_written() {
+  void the_result_of_a_committed_command_is_read_as_it_was_written() {
     // Tested separately, because equals does not compare the content of a result.
     Outcome.Committed sent = new Outcome.Committed(12, new byte[] {1, 2, 3});
     Envelope read =
@@ -95,7 +95,10 @@ class EnvelopeSerializerTest {
     assertThat(result.result()).containsExactly(1, 2, 3);
   }
 
-  /** Covers short payloads, which are copied, and long ones, which are not. */
+  /**
+   * Covers short payloads, which are copied into the cached encoding, and long payloads, which the
+   * encoding only refers to.
+   */
   @Test
   void entries_for_several_followers_are_serialized_once() {
     List<LogEntry> entries = new ArrayList<>();
@@ -205,7 +208,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void a_reason_that_is_too_long_is_truncated() {
+  void an_overlong_reason_for_a_rejection_is_truncated() {
     Outcome.Rejected sent = new Outcome.Rejected("é".repeat(9_000));
     Envelope read =
         (Envelope) read(serializer.toBinary(new Envelope(HEADER, new ForwardReply(1, 1, sent))));

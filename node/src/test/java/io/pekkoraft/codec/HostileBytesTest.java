@@ -45,7 +45,7 @@ class HostileBytesTest {
 
   private static final AtomicBoolean CANARY = new AtomicBoolean();
 
-  /** Sets a flag if the input causes this class to be initialized. */
+  /** Sets {@code CANARY} when this class is initialized, which no input must be able to cause. */
   public static final class Canary {
     static {
       CANARY.set(true);
@@ -114,7 +114,8 @@ class HostileBytesTest {
 
   @Test
   void an_unknown_type_number_is_refused() {
-    // An unregistered id, a message without an envelope, Kryo's id for a string, and null.
+    // The four type numbers stand for an unregistered type, a message without an envelope, a
+    // string, and null.
     refuses(frame(body -> body.writeVarInt(99 + 2, true)), "99");
     refuses(frame(body -> body.writeVarInt(24 + 2, true)), "expected a Envelope");
     refuses(frame(body -> body.writeVarInt(1 + 2, true)), "no message has the type number 1");
@@ -209,7 +210,8 @@ class HostileBytesTest {
               .isIn(-1, length - Frame.PROLOGUE_BYTES);
         }
       }
-      // Two optional fields were added to heartbeats: the durable index and the shared index.
+      // A heartbeat has two optional fields at its end, so two of its truncations are valid. Other
+      // messages have at most one such field.
       int added = envelope.message() instanceof Heartbeat ? 2 : 1;
       assertThat(older).as("fields that were added at the end").isLessThanOrEqualTo(added);
     }
@@ -273,7 +275,10 @@ class HostileBytesTest {
     }
   }
 
-  /** Corrects the checksum, so that the later checks are reached. */
+  /**
+   * Corrects the frame's checksum, so that decoding gets past the checksum and reaches the other
+   * checks.
+   */
   static void seal(byte[] frame) {
     CRC32C crc = new CRC32C();
     crc.update(frame, Frame.PROLOGUE_BYTES, frame.length - Frame.PROLOGUE_BYTES);

@@ -25,7 +25,7 @@ class SerializationCheckTest {
   }
 
   @Test
-  void the_reference_configuration_binds_all_types() {
+  void the_reference_configuration_binds_all_types_to_their_serializers() {
     ActorSystem started = start("");
 
     SerializationCheck.check(started);

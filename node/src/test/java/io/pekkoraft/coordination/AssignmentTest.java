@@ -59,7 +59,7 @@ class AssignmentTest {
   }
 
   @Test
-  void names_are_spread_over_the_sessions_that_offer_them() {
+  void names_are_spread_over_the_sessions_that_offer_to_hold_them() {
     for (String name : List.of("n1", "n2", "n3", "n4", "n5")) {
       a.offer(name);
       b.offer(name);
@@ -69,7 +69,7 @@ class AssignmentTest {
     world.run(300, a, b, c);
     assertThat(world.table.view().heldBy(a.id())).hasSize(2);
     assertThat(world.table.view().heldBy(b.id())).hasSize(2);
-    assertThat(world.holder("n1")).isEqualTo(a.id()); // The session name breaks a tie.
+    assertThat(world.holder("n1")).isEqualTo(a.id()); // In a tie, the lower session name wins.
     assertThat(world.holder("n5")).isEqualTo(c.id());
   }
 
@@ -86,7 +86,7 @@ class AssignmentTest {
   }
 
   @Test
-  void a_lasting_imbalance_moves_one_name_at_a_time() {
+  void a_lasting_imbalance_is_corrected_by_moving_one_name_at_a_time() {
     a.offer("n1");
     a.offer("n2");
     a.offer("n3");
@@ -99,7 +99,7 @@ class AssignmentTest {
     assertThat(world.run(REBALANCE_AFTER - 100, a, b)).isEmpty();
     List<HoldingEvent> events = world.run(200, a, b);
     assertThat(events).containsExactly(new HandOver("n1", 101));
-    assertThat(world.holds(a, "n1")).isTrue(); // It holds n1 until its singleton has stopped.
+    assertThat(world.holds(a, "n1")).isTrue(); // Session a holds n1 until the singleton stops.
     stopAndRelease(a, "n1");
     world.run(300, a, b);
     assertThat(world.holder("n1")).isEqualTo(b.id());
@@ -122,7 +122,7 @@ class AssignmentTest {
   }
 
   @Test
-  void a_released_name_that_no_session_offers_is_removed() {
+  void a_released_name_that_no_session_offers_to_hold_is_removed() {
     a.offer("x");
     world.run(300, a, b);
     a.withdraw("x");
@@ -161,7 +161,7 @@ class AssignmentTest {
     a.acquire("l", "one", nanos(TTL), nanos(world.now));
     world.meet(a);
     b.acquire("l", "two", nanos(TTL), nanos(world.now));
-    world.meet(b); // The first request is not committed yet, so this one stays pending.
+    world.meet(b); // Session a's request is not committed yet, so session b's stays pending.
     world.commit();
     assertThat(world.meet(a)).containsExactly(new Granted("l", "one", 101));
     world.elapse(1);
@@ -214,7 +214,7 @@ class AssignmentTest {
     world.meet(a);
     assertThat(a.isGone("l", since)).isFalse();
     world.commit();
-    assertThat(world.run(200, a)).isEmpty(); // The unwanted grant is released at once.
+    assertThat(world.run(200, a)).isEmpty(); // Session a releases the unwanted lease at once.
     assertThat(a.isGone("l", since)).isTrue();
     assertThat(world.holder("l")).isNull();
   }
@@ -231,7 +231,7 @@ class AssignmentTest {
   // --- watched names
 
   @Test
-  void watchers_learn_a_location_and_keep_it_across_a_leader_change() {
+  void watchers_learn_the_location_of_a_singleton_and_keep_it_across_a_leader_change() {
     a.offer("x");
     b.watch("x");
     world.run(300, a, b);

@@ -37,7 +37,7 @@ class CoordinationTableTest {
   }
 
   @Test
-  void later_commands_do_not_change_a_view() {
+  void a_view_of_the_table_is_not_changed_by_later_commands() {
     apply(5, new Assign("x", 0, A, "", 0));
     TableView before = table.view();
     apply(6, new Assign("y", 0, A, "", 0));
@@ -154,8 +154,8 @@ class CoordinationTableTest {
   }
 
   /**
-   * The index, command and result of each entry as written by version 1 of the table, in which the
-   * tokens were log indexes.
+   * A log that version 1 of the table wrote. Each string has an entry's index, command and result.
+   * In version 1, the tokens were log indexes.
    */
   private static final String[] LOG_OF_VERSION_1 = {
     "2 430104773a65011273696e676c65746f6e2f696e766f69636573001a70656b6b6f3a2f2f73686f704031302e302e"
@@ -195,7 +195,7 @@ class CoordinationTableTest {
     assertThat(give(table, 303, 1_767_225_600_000_000L)).isEqualTo(1_767_225_600_000_000L);
   }
 
-  /** Commands and snapshots are in logs and files: these bytes may never change. */
+  /** Commands are stored in logs, and snapshots in files, so their encoding must never change. */
   @Test
   void the_encoding_of_version_2_is_stable() throws IOException {
     assertThat(hex(new Assign("x", 300, A, "me", 1_000_000, 200).toBytes()))

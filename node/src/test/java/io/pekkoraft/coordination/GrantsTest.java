@@ -21,14 +21,15 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests the earliest time at which the leader of the coordination group revokes a grant, which is a
  * session's exclusive right to a name. A session renews its grants with pings, and the leader
- * answers with pongs. A <em>chained</em> lease ends with the leader's own lease.
+ * answers with pongs. Each pong gives the session a lease on its grants. A <em>chained</em> lease
+ * ends when the leader's own lease ends.
  */
 class GrantsTest {
   private final CoordinationWorld world = new CoordinationWorld();
   private final Holding a = session("a");
   private final Holding b = session("b");
 
-  /** Both sessions offer the name x, and session {@code a} gets it. */
+  /** Both sessions offer to hold the name x, and session {@code a} gets it. */
   @BeforeEach
   void a_holds_x() {
     world.lead(7);
@@ -65,7 +66,7 @@ class GrantsTest {
   }
 
   @Test
-  void the_wait_begins_when_the_last_ping_was_received_not_when_it_was_sent() {
+  void the_wait_before_a_revocation_begins_when_the_last_ping_was_received_not_sent() {
     Ping delayed = a.ping(nanos(world.now), false);
     world.elapse(80);
     assertThat(world.answer(delayed)).isNotNull();
@@ -143,7 +144,7 @@ class GrantsTest {
   // --- another leader
 
   @Test
-  void a_new_leader_revokes_a_grant_if_its_holder_is_silent_for_three_intervals() {
+  void a_new_leader_revokes_a_grant_if_its_holder_is_silent_for_three_ping_intervals() {
     world.elapse(1);
     world.grants = new Grants(SETTINGS, world.table::view, 0);
     world.lead(8);
@@ -193,7 +194,7 @@ class GrantsTest {
   }
 
   @Test
-  void grants_and_proposals_survive_an_aborted_transfer() {
+  void grants_and_proposals_survive_an_aborted_leadership_transfer() {
     long silentSince = world.now;
     world.elapse(200);
     world.grants.following();
@@ -230,7 +231,7 @@ class GrantsTest {
   }
 
   @Test
-  void outcomes_of_an_earlier_term_are_ignored() {
+  void the_outcome_of_a_proposal_from_an_earlier_term_is_ignored() {
     untilProposed();
     TableProposal old = world.proposed.remove(0);
     world.lead(8);
@@ -252,7 +253,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_silent_holder_keeps_a_name_that_no_other_session_offers() {
+  void a_silent_holder_keeps_a_name_that_no_other_session_offers_to_hold() {
     b.withdraw("x");
     world.run(5_000, b);
     assertThat(world.holder("x")).isEqualTo(a.id());
@@ -273,7 +274,7 @@ class GrantsTest {
   }
 
   @Test
-  void a_new_leader_waits_the_whole_time_to_live() {
+  void a_new_leader_waits_the_whole_time_to_live_before_it_revokes_a_lease() {
     a.acquire("l", "me", nanos(3_000), nanos(world.now));
     world.run(100, a, b);
     b.withdraw("x");

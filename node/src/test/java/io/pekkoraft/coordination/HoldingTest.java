@@ -27,8 +27,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests how a session handles pongs, which are the leader's answers to its pings. A pong lists the
- * session's grants: the names that it holds exclusively. The lease on an offered name is
- * <em>chained</em>, which means that it ends with the leader's own lease.
+ * session's grants: the names that it holds exclusively. A session can <em>offer</em> to hold a
+ * name, as it does for a singleton. The lease on such a name is <em>chained</em>, which means that
+ * it ends when the leader's own lease ends.
  */
 class HoldingTest {
   private static final Held X = new Held("x", 5, "", 0, false);
@@ -90,7 +91,8 @@ class HoldingTest {
   }
 
   /**
-   * A recovery can lose log entries that gave the name to another session, with a greater token.
+   * While the lease was lapsed, another session may have got the name and a greater token. A
+   * recovery can lose the log entries that record this.
    */
   @Test
   void a_lapsed_lease_is_not_resumed_by_a_recovered_group() {
@@ -122,7 +124,7 @@ class HoldingTest {
   }
 
   @Test
-  void a_failover_from_an_older_release_is_not_mistaken_for_a_restore() {
+  void a_failover_from_a_leader_of_an_older_release_is_not_mistaken_for_a_restore() {
     holding.offer("x");
     ping(1_000);
     hear(1_001, 1, 1, 1_000, X);
@@ -301,7 +303,7 @@ class HoldingTest {
   // --- watched names
 
   @Test
-  void a_watcher_is_told_of_each_change_and_of_nothing_else() {
+  void a_watcher_is_notified_only_when_the_location_of_a_watched_name_changes() {
     holding.watch("w");
     ping(1_000);
     assertThat(located(1, new Instance("w", 0, ""))).isEmpty();

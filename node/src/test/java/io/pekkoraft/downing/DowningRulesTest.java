@@ -14,10 +14,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests when nodes pause, stop and are expelled, with the short timeouts of {@link DowningWorld}.
- * The {@link Arbiter} runs at the leader and answers each node's reports with a lease. It
- * <em>serves</em> (gives leases to) only one Cluster, and calls the nodes of any other Cluster
- * <em>foreign</em>. A <em>cut</em> is a broken link between two nodes.
+ * Tests the conditions under which nodes pause, stop and are expelled. The tests use the short
+ * timeouts of {@link DowningWorld}. The {@link Arbiter} runs at the leader and answers each node's
+ * reports with a lease. It <em>serves</em> (gives leases to) only one Cluster, and calls the nodes
+ * of any other Cluster <em>foreign</em>. A <em>cut</em> is a broken link between two nodes.
  */
 class DowningRulesTest {
   private final DowningWorld world = new DowningWorld();
@@ -61,7 +61,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_new_leader_expels_a_dead_node_without_restarting_the_wait_for_its_lease_to_end() {
+  void a_new_leader_expels_a_dead_node_without_waiting_again_for_the_nodes_lease_to_end() {
     a.silent = true;
     world.hasMajority = false;
     world.elapse(600);
@@ -160,7 +160,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_voter_whose_member_has_failed_does_not_count_towards_the_majority() {
+  void a_node_whose_raft_member_has_failed_does_not_count_towards_the_majority() {
     c.hasFailedMember = true;
     a.cutFrom.add(b.id);
     world.elapse(30_000);
@@ -174,7 +174,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_node_without_work_ends_when_most_voters_have_quarantined_it() {
+  void a_node_that_runs_no_work_terminates_when_most_voters_have_quarantined_it() {
     Node waiting = world.cluster("x").get(0);
     List.of(a, b, c).forEach(node -> waiting.agent.onMember(node.id));
     d.silent = true;
@@ -189,7 +189,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void a_member_that_died_before_its_first_report_is_expelled() {
+  void a_cluster_member_that_died_before_its_first_report_is_expelled() {
     ClusterNode dead = new ClusterNode("x", 99);
     a.agent.onMember(dead);
     a.cutFrom.add(dead);
@@ -224,7 +224,7 @@ class DowningRulesTest {
   }
 
   @Test
-  void the_arbiter_leaves_the_decision_to_another_downing_provider() {
+  void with_another_downing_provider_a_silent_node_is_expelled_only_after_it_is_downed() {
     DowningWorld switching = new DowningWorld();
     switching.logDecides = false;
     List<Node> nodes = switching.cluster("a", "b", "c");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Checks the downing invariants, which {@link DowningRun} defines, in every combination of these
  * choices: the fault, its victim, up to two leader changes, a slow or a fast clock at the victim,
- * and delivery with or without late duplicates.
+ * and message delivery with or without late duplicates.
  */
 @Tag("sweep")
 class DowningSearchTest {

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests nodes whose lease renewals arrive late or never, while Pekko's failure detector notices
- * nothing. A node sends a {@link Report} to the leader, whose answer, a {@link Verdict}, renews the
- * lease.
+ * Tests nodes whose lease renewals arrive late or never, although Pekko's failure detector
+ * considers these nodes reachable. A node sends a {@link Report} to the leader, whose answer, a
+ * {@link Verdict}, renews the lease.
  */
 @Tag("slow")
 class LateRenewalsTest {
@@ -60,7 +60,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void no_node_terminates_when_the_cluster_briefly_loses_contact_with_external_voters() {
+  void no_node_terminates_when_the_cluster_briefly_loses_contact_with_voters_outside_it() {
     DowningWorld apart = new DowningWorld();
     List<Node> nodes = apart.cluster("x", "y", "z");
     apart.elapse(60_000);
@@ -139,7 +139,7 @@ class LateRenewalsTest {
   }
 
   @Test
-  void no_node_is_expelled_if_half_of_them_get_a_lease_only_now_and_then() {
+  void no_node_is_expelled_if_half_of_the_nodes_get_a_lease_only_now_and_then() {
     assertThat(expulsionsWithRareLeases(2, 8000, false)).isEmpty();
   }
 

@@ -8,9 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests when other nodes may take over from a node that shuts down. If the node is still busy when
- * Pekko removes it, the others wait for the <em>removal margin</em>, which is 20 s with the default
- * settings used here.
+ * Tests how soon other nodes may take over the singletons and shards of a node that shuts down. If
+ * the node is still busy when Pekko removes it, the others wait for the <em>removal margin</em>,
+ * which is 20 s with the default settings used here.
  */
 class LeavingTest {
   private final DowningWorld world = DowningWorld.withDefaults();
@@ -64,7 +64,7 @@ class LeavingTest {
   }
 
   @Test
-  void the_removal_margin_continues_when_a_node_of_an_earlier_release_resigns_late() {
+  void the_removal_margin_continues_when_a_node_of_an_earlier_release_gives_up_its_lease_late() {
     d.isOlder = true;
     d.isStopping = true;
     leave();

@@ -32,7 +32,7 @@ class NeededNodesTest {
   }
 
   @Test
-  void a_silent_node_stays_for_as_long_as_its_process_answers() {
+  void a_needed_voter_that_is_silent_is_not_expelled_as_long_as_its_process_answers() {
     leave(c);
     b.silent = true;
     b.sign = Sign.ANSWERS;

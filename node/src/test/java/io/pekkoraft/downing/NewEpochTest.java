@@ -73,7 +73,7 @@ class NewEpochTest {
   }
 
   @Test
-  void the_nodes_of_the_old_epoch_end_and_down_only_themselves() throws IOException {
+  void the_nodes_of_the_old_epoch_terminate_and_each_downs_only_itself() throws IOException {
     world.restore(world.backup());
     world.elapse(2000);
     assertThat(old).allMatch(node -> node.agent.resigned() == Cause.EPOCH);
@@ -134,7 +134,8 @@ class NewEpochTest {
   }
 
   @Test
-  void a_new_node_downs_the_old_nodes_after_it_joins_their_cluster() throws IOException {
+  void a_node_of_the_new_epoch_downs_the_old_nodes_after_it_joins_their_cluster()
+      throws IOException {
     old.forEach(node -> node.memberEpoch = world.epoch); // Keeps them from terminating.
     formAgain();
     Node fresh = world.cluster("x").get(0);
@@ -162,7 +163,7 @@ class NewEpochTest {
     leftover.restore(leftover.backup());
     leftover.elapse(1700);
     Node founder = leftover.cluster("f").get(0);
-    List<Node> others = List.of(d, e); // Node a has the same UID as the founder.
+    List<Node> others = List.of(d, e); // Omits node a, which has the founder's UID.
     others.forEach(node -> founder.agent.onMember(node.id));
 
     // After two unanswered reports, a node reports to every configured address.
@@ -181,7 +182,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_leftover_leader_never_ends_a_process_that_the_group_needs() {
+  void a_leftover_leader_never_terminates_a_process_that_the_current_group_needs() {
     a.memberEpoch = world.epoch;
     world.hasMajority = false;
     world.elapse(60_000);
@@ -211,7 +212,7 @@ class NewEpochTest {
   }
 
   @Test
-  void a_verdict_of_an_earlier_epoch_does_not_end_a_node_even_during_a_long_outage() {
+  void a_verdict_of_an_earlier_epoch_does_not_terminate_a_node_even_during_a_long_outage() {
     world.hasMajority = false;
     world.elapse(10_000);
 

@@ -8,27 +8,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which nodes are expelled when some nodes can still send but receive nothing. The voters are
- * outside the Cluster.
+ * Tests which nodes are expelled when some nodes can still send but receive nothing. The voters of
+ * the coordination group run outside the Cluster.
  */
 @Tag("slow")
 class OneWayCutTest {
   private DowningWorld world = new DowningWorld();
 
   @Test
-  void a_running_node_is_not_expelled_in_favor_of_an_older_one_without_a_lease() {
+  void a_node_without_a_lease_is_expelled_rather_than_a_younger_running_node() {
     List<Node> nodes = world.cluster("x", "y");
     assertThatSendersSurviveCut(nodes.subList(1, 2), nodes.subList(0, 1));
   }
 
   @Test
-  void running_nodes_are_not_expelled_in_favor_of_more_nodes_without_leases() {
+  void nodes_without_leases_are_expelled_rather_than_a_smaller_number_of_running_nodes() {
     List<Node> nodes = world.cluster("v", "w", "x", "y", "z");
     assertThatSendersSurviveCut(nodes.subList(0, 2), nodes.subList(2, 5));
   }
 
   @Test
-  void a_running_node_is_not_expelled_in_favor_of_one_that_has_been_paused_for_a_long_time() {
+  void a_node_that_has_been_paused_for_a_long_time_is_expelled_rather_than_a_running_node() {
     world = new DowningWorld(20_000);
     List<Node> nodes = world.cluster("x", "y");
     assertThatSendersSurviveCut(nodes.subList(1, 2), nodes.subList(0, 1));

@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests combinations of two common events, such as a freeze during an outage, with the default
- * settings.
+ * Tests how downing handles two common events that coincide, such as a frozen process during an
+ * outage of the coordination group. The tests use the default settings.
  */
 class OrdinaryTroubleTest {
   private final DowningWorld world = DowningWorld.withDefaults();
@@ -66,7 +66,8 @@ class OrdinaryTroubleTest {
   }
 
   @Test
-  void a_broken_link_to_a_0_3_0_node_is_resolved_as_fast_as_by_the_split_brain_resolver() {
+  void
+      a_broken_link_to_a_node_of_release_0_3_0_is_resolved_as_fast_as_by_the_split_brain_resolver() {
     e.isOlder = true;
     d.cutFrom.add(e.id);
     world.elapse(41_000);

@@ -12,10 +12,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests when nodes pause, stop, terminate and are expelled, with the default settings. Each node
- * sends reports to the leader, whose answer, a {@link Verdict}, renews the node lease. Before the
- * leader expels a node, it <em>bars</em> it: the node gets no more leases. A <em>cut</em> is a
- * broken link between two nodes.
+ * Tests the times at which nodes pause, stop, terminate and are expelled under the default
+ * settings. Each node sends reports to the leader, whose answer, a {@link Verdict}, renews the node
+ * lease. Before the leader expels a node, it <em>bars</em> it: the node gets no more leases. A
+ * <em>cut</em> is a broken link between two nodes.
  */
 class PatienceTest {
   private final DowningWorld world = DowningWorld.withDefaults();
@@ -163,7 +163,7 @@ class PatienceTest {
   }
 
   @Test
-  void a_node_resigns_only_when_its_work_has_stopped() {
+  void a_leaving_node_gives_up_its_lease_only_when_its_work_has_stopped() {
     e.isStopping = true;
     e.agent.resign(Expulsion.Cause.LEFT);
     world.elapse(4000);

@@ -34,14 +34,14 @@ class RememberedSilenceTest {
   }
 
   @Test
-  void a_node_cut_from_the_voters_is_expelled_under_a_stable_leader() {
+  void a_node_that_is_cut_off_from_the_voters_is_expelled_under_a_stable_leader() {
     cutLastFromVoters();
     world.elapse(46_000);
     assertThat(world.expulsions()).containsExactly("g SILENT");
   }
 
   @Test
-  void a_node_cut_from_the_voters_is_expelled_although_the_leader_pauses() {
+  void a_node_that_is_cut_off_from_the_voters_is_expelled_although_the_leader_pauses() {
     cutLastFromVoters();
     tenMinutesWithPauses();
     assertThat(world.expulsions()).containsExactly("g SILENT");

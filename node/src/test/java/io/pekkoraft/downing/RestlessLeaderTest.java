@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that elections and short leader pauses do not prevent an expulsion. The Split Brain
- * Resolver also ignores such pauses, and fails over after 45 s.
+ * Tests that elections and short leader pauses do not prevent an expulsion. For comparison, Pekko's
+ * Split Brain Resolver fails over after 45 s despite such pauses.
  */
 @Tag("slow")
 class RestlessLeaderTest {

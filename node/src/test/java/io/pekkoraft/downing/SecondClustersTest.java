@@ -40,7 +40,7 @@ class SecondClustersTest {
   }
 
   @Test
-  void the_voters_wait_while_the_first_cluster_is_at_least_as_large_as_theirs() {
+  void the_voters_get_no_leases_while_the_first_cluster_is_at_least_as_large_as_theirs() {
     List<Node> survivors = world.cluster("s", "t", "u", "v");
     List<Node> second = world.cluster("a", "b", "c", "x");
     world.elapse(30_000);

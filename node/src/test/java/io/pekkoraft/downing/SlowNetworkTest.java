@@ -68,7 +68,7 @@ class SlowNetworkTest {
   void a_node_lease_is_shortened_when_the_leaders_lease_has_already_expired() {
     slowDown(500);
     world.hasMajority = false;
-    world.elapse(750); // The last acknowledged message is 1,250 ms old.
+    world.elapse(750); // The leader sent its last acknowledged message 1,250 ms ago.
     assertThat(all).noneMatch(Node::runs);
   }
 

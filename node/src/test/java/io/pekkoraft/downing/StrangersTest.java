@@ -39,7 +39,7 @@ class StrangersTest {
   }
 
   @Test
-  void a_node_with_a_group_of_its_own_does_not_expel_the_cluster_that_it_joins() {
+  void a_node_with_its_own_coordination_group_does_not_expel_the_cluster_that_it_joins() {
     world.arbitersGroups = DowningWorld.group("a");
     join(world.cluster("a"), "x", "y", "z");
     world.elapse(50_000);

@@ -58,7 +58,7 @@ class LogMemoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"retained-log-bytes", "total-retained-log-bytes"})
-  void the_largest_size_does_not_overflow(String key) {
+  void the_largest_configurable_size_does_not_overflow_the_allowance(String key) {
     LogMemory.Share share = LogMemory.from(config(key + " = " + Long.MAX_VALUE)).open();
     assertThat(share.allowance(1, 4)).isGreaterThan(1L << 50);
   }

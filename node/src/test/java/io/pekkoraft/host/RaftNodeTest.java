@@ -225,7 +225,7 @@ class RaftNodeTest extends LoneMember {
     Capturing machine = new Capturing();
     RaftGroup group = led(node(machine));
     byte[] command = new byte[100];
-    for (int i = 0; i < 200; i++) { // twice as much as the log has room for
+    for (int i = 0; i < 200; i++) { // writes twice as many bytes as the log has room for
       assertThat(propose(group, command)).isInstanceOf(Outcome.Committed.class);
     }
     assertThat(group.status().toCompletableFuture().join().snapshotIndex()).isZero();
@@ -387,7 +387,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_quick_state_machine_changes_threads_with_the_load_and_keeps_the_order() {
+  void a_quick_state_machine_changes_threads_with_the_load_and_still_applies_commands_in_order() {
     QuickSum quick = new QuickSum();
     RaftGroup group = led(node(quick));
     long sum = 0;
@@ -632,7 +632,7 @@ class RaftNodeTest extends LoneMember {
   void a_duplicate_start_releases_its_resources_and_does_not_affect_the_running_member() {
     ActorSystem<Void> system = start();
     RaftGroup running = led(node(system, new Sum(), "snapshots"));
-    for (int attempt = 0; attempt < 2; attempt++) { // the second attempt needs a free directory
+    for (int attempt = 0; attempt < 2; attempt++) { // attempt 0 must unlock the directory
       assertThatThrownBy(() -> node(system, new Sum(), "other"))
           .isInstanceOf(InvalidActorNameException.class);
     }

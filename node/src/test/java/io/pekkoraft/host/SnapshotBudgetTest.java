@@ -30,7 +30,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void the_send_limit_applies_to_urgent_snapshots_but_not_to_writing() {
+  void the_limit_for_sending_also_applies_to_urgent_snapshots_but_never_to_writing() {
     SnapshotBudget budget = new SnapshotBudget(100, 0, 0);
     budget.load(0);
     budget.hurry(SECOND);
@@ -66,7 +66,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void throttling_resumes_after_the_longest_suspension_and_ignores_bytes_written_meanwhile() {
+  void throttling_resumes_when_all_suspensions_have_ended_and_ignores_bytes_written_meanwhile() {
     SnapshotBudget budget = new SnapshotBudget(0, 100, 0);
     budget.load(0);
     budget.hurry(SECOND / 2);

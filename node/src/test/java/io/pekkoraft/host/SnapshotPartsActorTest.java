@@ -94,8 +94,8 @@ class SnapshotPartsActorTest {
   }
 
   /**
-   * The state may be equal at two indexes. The later snapshot still needs its own file, because the
-   * earlier file is deleted once the later snapshot is installed.
+   * Snapshots at two different indexes may hold the same state. The later snapshot still needs its
+   * own file, because the earlier file is deleted once the later snapshot is installed.
    */
   @Test
   void a_later_snapshot_with_equal_content_gets_its_own_file()

@@ -184,7 +184,7 @@ class CommandContextTest {
     state = roundTrip(state);
     tick(3610);
     assertCalls();
-    assertThat(state.dueNanos()).isEqualTo(3615 * SECOND); // a tenth of the 50 s that remain
+    assertThat(state.dueNanos()).isEqualTo(3615 * SECOND); // after a tenth of timer b's 50 s
     tick(3670);
     assertCalls("5 at 3670 s: timer b", "5 at 3670 s: timer a");
   }

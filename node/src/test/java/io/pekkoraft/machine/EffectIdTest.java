@@ -66,7 +66,8 @@ class EffectIdTest {
 
   /**
    * A recovery commits the whole log of a surviving member, including entries that a later leader
-   * had overwritten. So two different entries at one index may both run their effects.
+   * had overwritten. So the effects of two different entries at the same index may both be carried
+   * out, one before and one after the recovery.
    */
   @Test
   void effects_at_the_same_index_have_different_ids_if_their_terms_differ() {

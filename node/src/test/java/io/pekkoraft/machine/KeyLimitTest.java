@@ -93,7 +93,7 @@ class KeyLimitTest {
   }
 
   @Test
-  void until_the_log_sets_a_limit_keys_are_counted_as_in_earlier_releases() {
+  void the_size_of_a_key_is_counted_as_in_earlier_releases_until_the_log_sets_a_limit() {
     keyed("a\0é€😀");
     assertThat(state.sessions().bytes()).isEqualTo(384 + 6 + 8);
     ask(new SessionRequest.LimitKeys(MIB));
@@ -194,7 +194,10 @@ class KeyLimitTest {
         : outcome.toString();
   }
 
-  /** The table grows and shrinks twice, and many of its keys are prefixes of others. */
+  /**
+   * The table of keys grows and shrinks twice during the test, and many of its keys are prefixes of
+   * other keys.
+   */
   @Test
   void each_key_returns_its_first_answer_until_it_expires() throws IOException {
     SplittableRandom random = new SplittableRandom(1);

@@ -15,7 +15,10 @@ class ResultHashesTest {
   private static final NodeId LEADER = NodeId.of("a");
   private static final int NO_DIFFERENCE = 0;
 
-  /** Applies a range of entries. Each result equals its index, except at {@code otherAt}. */
+  /**
+   * Applies a range of entries. The hash of each entry's result is the entry's index, except that
+   * the entry at {@code otherAt} gets a different hash.
+   */
   private static void apply(ResultHashes results, int first, int last, int otherAt) {
     int[] hashes =
         IntStream.rangeClosed(first, last).map(index -> index == otherAt ? -1 : index).toArray();

@@ -224,7 +224,8 @@ class SessionTableTest {
   }
 
   @Test
-  void a_full_session_admits_its_oldest_unanswered_command_after_the_log_records_the_epoch() {
+  void
+      a_session_that_is_full_of_answers_admits_its_oldest_command_once_the_log_records_the_epoch() {
     long session = open(10);
     for (int number = 2; number <= 5; number++) {
       committed(
@@ -324,7 +325,7 @@ class SessionTableTest {
     assertThat(table.sessions().bytes())
         .isLessThan(SessionTable.MAX_BYTES + SessionTable.RESERVED_BYTES);
 
-    second = 2; // the keys expire, and their room is free again
+    second = 2; // the keys expire, which frees their space in the table
     result(machine, key.apply(21));
     assertThat(result(machine, key.apply(21))).hasSize(4 << 20);
   }

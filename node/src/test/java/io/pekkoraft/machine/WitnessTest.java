@@ -163,8 +163,8 @@ class WitnessTest {
   }
 
   /**
-   * The leader must not load entries that it cannot send yet, or it would load them again in an
-   * endless loop.
+   * The leader must not read entries from disk while it cannot send them. Otherwise it would read
+   * the same entries again and again.
    */
   @Test
   void entries_are_read_from_disk_for_a_witness_only_when_they_can_be_sent() {
@@ -179,7 +179,8 @@ class WitnessTest {
     // While d fetches that snapshot, the entries after the snapshot stay on disk.
     leader.from(D, new SnapshotWanted(3, 4, leader.state().snapshot(), 0, 0));
 
-    // The witness waits for b, which is slow. The entries that both need are evicted from memory.
+    // The witness gets no entry until the slow member b has it. The entries that both of them need
+    // are evicted from the leader's memory.
     for (int i = 0; i < 3; i++) {
       leader.deliver(new NodeCommand.Proposals(List.of(new OutcomeTest.Request(COMMAND))));
       leader.persistAll();

@@ -113,8 +113,9 @@ class FatalErrorTest {
   }
 
   /**
-   * Returns true if the command was applied on the expected thread. A quick state machine runs on
-   * the member's thread, but only after the state machine's own actor has become idle.
+   * Returns true if the command was applied on the expected thread. A state machine whose {@code
+   * appliesQuickly} is true runs on the member's thread, but only after the state machine's own
+   * actor has become idle. Any other state machine runs on that actor's thread.
    */
   private static boolean isAppliedOnItsThread(Outcome outcome, boolean quick) {
     return outcome instanceof Outcome.Committed done

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that Artery delivers the largest messages that the size settings allow. A check at startup
- * limits those settings.
+ * rejects settings that would allow larger messages.
  */
 @Tag("slow")
 class FramesTest {

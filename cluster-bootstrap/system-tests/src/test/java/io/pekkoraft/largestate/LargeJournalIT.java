@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Fills a one-member journal, and then adds two members. Each has 512 MiB of heap. {@code
+ * Fills a one-member journal, and then adds two members. Each member has 512 MiB of heap. {@code
  * -Draft.journal.ids=10000000} produces 10 GB of data, and the test needs four times that much disk
  * space. The test fails if a request fails or a process runs out of heap.
  */

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
  * leader is killed while a new member catches up. {@code LargeStateBenchmark} measures the write
  * latency.
  *
- * <p>The test runs only if {@code -Draft.state.mib=N} sets the state size, which must be at least
- * 256. It needs 25 times that much disk space.
+ * <p>The test runs only if {@code -Draft.state.mib=N} sets the state size in MiB, which must be at
+ * least 256. It needs 25 times that much disk space.
  */
 @Tag("extended")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // The duration depends on raft.state.mib.

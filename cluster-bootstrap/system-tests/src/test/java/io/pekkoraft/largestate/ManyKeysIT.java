@@ -12,9 +12,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a snapshot, a join and a restart with many keys, and with a tenth as many. {@code
- * -Draft.state.keys=1000000} sets the number of keys. {@code ManyKeysBenchmark} times the same
- * steps.
+ * Tests a snapshot, a join and a restart once with many keys and once with a tenth as many, and
+ * compares the heap usage. {@code -Draft.state.keys=1000000} sets the number of keys. {@code
+ * ManyKeysBenchmark} times the same steps.
  */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.state.keys", matches = "\\d+")

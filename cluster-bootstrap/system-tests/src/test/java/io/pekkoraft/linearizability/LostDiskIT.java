@@ -89,7 +89,10 @@ class LostDiskIT {
     }
   }
 
-  /** Waits, without intervening, until the member votes again and reports no problem. */
+  /**
+   * Waits until the member votes again and reports no problem, without any operator command to add
+   * it.
+   */
   private static void awaitRecovered(MemberProcesses members, int node) {
     String votes = "(?s).*\\b" + IDS.get(node) + " +(votes|leads) .*";
     await(

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Replaces every member under client load and 5% packet loss. Checks that the clients' history is
- * linearizable and that pauses are short. Each member is a process in its own network namespace.
+ * linearizable and that clients never wait long for an answer. Each member is a process in its own
+ * network namespace.
  */
 @Tag("extended")
 class MembersIT {

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Kills, pauses and partitions server processes under client load. Checks that the clients' history
- * is linearizable and that the members converge. Partitions need permission to create network
- * namespaces. The options are:
+ * is linearizable and that the members converge. The test can partition the network only if it is
+ * allowed to create network namespaces. The options are:
  *
  * <ul>
  *   <li>{@code -Draft.processes.seconds=N}: the duration
@@ -46,7 +46,10 @@ class RealProcessesIT {
 
   private static final long ADDITIONS = Long.getLong("raft.processes.additions", 5L * SECONDS);
 
-  /** On a slow machine, the test runs longer to reach this number. */
+  /**
+   * The minimum number of operations to check. On a slow machine, the test runs longer to reach
+   * this number.
+   */
   private static final long MIN_OPERATIONS = 20L * SECONDS;
 
   @TempDir Path directory;

@@ -52,13 +52,13 @@ class AlertRulesTest {
     List<String> shown = find("(pekko_raft_\\w+)", DASHBOARD);
     assertThat(find("(?s)expr:(.*?)labels:", ALERTS))
         .isNotEmpty()
-        .filteredOn(rule -> !rule.contains("_has_leader")) // the panel counts the leaders instead
-        .filteredOn(rule -> !rule.contains("_certificate_")) // the meter has no tag for the cluster
+        .filteredOn(rule -> !rule.contains("_has_leader")) // the dashboard counts leaders instead
+        .filteredOn(rule -> !rule.contains("_certificate_")) // no cluster tag, so it has no panel
         .allMatch(rule -> shown.stream().anyMatch(rule::contains));
   }
 
   @Test
-  void every_panel_shows_one_cluster() throws IOException {
+  void every_panel_shows_only_the_selected_cluster() throws IOException {
     List<String> expressions = find("\"expr\": \"(.*)\"", DASHBOARD);
     assertThat(expressions).isNotEmpty();
     for (String expression : expressions) {

@@ -8,8 +8,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Validates the mutant files (deliberate bugs) that the random test of the whole product has to
- * detect. It does not run the mutants.
+ * Validates the files that describe mutants, which are deliberate bugs that the random test of the
+ * whole product has to detect. This test does not run the mutants.
  */
 class ProductMutantsFitTest {
   @Test

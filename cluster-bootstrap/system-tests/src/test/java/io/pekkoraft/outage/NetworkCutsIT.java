@@ -28,8 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Measures how soon writes succeed after a network partition heals. Three members run in separate
  * network namespaces, and clients write through each of them continuously.
  *
- * <p>{@code -Draft.cuts.seconds=20,60} sets the durations, {@code -Draft.cuts=LINK,ALL} the kinds
- * of partition, and {@code -Draft.cuts.rounds=N} the repetitions.
+ * <p>{@code -Draft.cuts.seconds=20,60} sets how long the partitions last, {@code
+ * -Draft.cuts=LINK,ALL} chooses the kinds of partition, and {@code -Draft.cuts.rounds=N} sets the
+ * number of repetitions.
  */
 @Tag("extended")
 class NetworkCutsIT {
@@ -50,7 +51,10 @@ class NetworkCutsIT {
   /** Long enough for the JVM's cached DNS entries to expire. */
   private static final Duration DNS_CACHE_EXPIRY = Duration.ofSeconds(31);
 
-  /** Long enough for the others to look up a stopped member, and get its old address. */
+  /**
+   * Long enough for the other members to look up a stopped member in DNS, and so to cache its old
+   * address.
+   */
   private static final Duration STALE_LOOKUP_TIME = Duration.ofSeconds(3);
 
   private static final Duration REACHED = Duration.ofSeconds(5);
@@ -165,7 +169,7 @@ class NetworkCutsIT {
     assertThat(worst).isLessThan(WORST);
   }
 
-  /** As in a rolling restart, the next member is stopped soon after the first one is back. */
+  /** As in a rolling restart, a second member is stopped soon after the first one is back. */
   @Test
   @EnabledIfSystemProperty(named = "raft.cuts.seconds", matches = ".+", disabledReason = "is long")
   void a_member_that_restarts_at_a_new_address_is_reached_soon() throws Exception {

@@ -28,7 +28,7 @@ class DrawTest {
   }
 
   @Test
-  void one_seed_in_five_has_the_journal_and_downing() {
+  void about_one_seed_in_five_draws_both_the_journal_and_downing() {
     List<String> both = List.of("JOURNAL", DowningWorkload.KIND.name());
     assertThat(LongStream.range(FAR, FAR + 1_000).mapToObj(Draw::featuresOf))
         .filteredOn(features -> features.containsAll(both))
@@ -36,7 +36,7 @@ class DrawTest {
   }
 
   @Test
-  void a_mix_is_read_back_from_its_text() {
+  void a_mix_of_features_can_be_parsed_back_from_its_text() {
     for (long seed = FAR; seed < FAR + 50; seed++) {
       Mix drawn = Draw.of(seed);
       assertThat(Mix.parse(seed, drawn.toString()).names()).isEqualTo(drawn.names());
@@ -58,7 +58,7 @@ class DrawTest {
   }
 
   @Test
-  void only_permitted_pairs_are_expected() {
+  void coverage_expects_only_those_pairs_of_features_that_can_be_combined() {
     assertThat(new Coverage().missing())
         .contains(List.of("JOURNAL", "node leases"), List.of("SLEEP", "lock"))
         .doesNotContain(

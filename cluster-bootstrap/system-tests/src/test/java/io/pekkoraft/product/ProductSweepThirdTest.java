@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A part of {@link FixedSweep}. */
+/**
+ * Runs the third part of the fixed seeds of the whole product's random test; see {@link
+ * FixedSweep}.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")
 class ProductSweepThirdTest {

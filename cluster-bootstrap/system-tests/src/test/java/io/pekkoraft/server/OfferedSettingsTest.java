@@ -56,8 +56,8 @@ class OfferedSettingsTest {
           Release.V0_1_0.baselines().resolveSibling("changed-defaults.conf").toFile());
 
   /**
-   * Settings whose defaults in the first release were harmful. The keys must still exist. The old
-   * recovery timeout made slow starts fail.
+   * Settings whose defaults have changed because they were harmful in the first release. The keys
+   * must still exist. The old default of the recovery timeout made slow starts fail.
    */
   private static final Set<String> CORRECTED =
       Set.of("pekko-raft.persistence.journal.recovery-event-timeout");
@@ -72,7 +72,10 @@ class OfferedSettingsTest {
     return ConfigFactory.parseFile(release.baselines().resolve("offered-settings.conf").toFile());
   }
 
-  /** Omits 0.1.0, because the file of 0.2.0 also lists all variables and arguments of 0.1.0. */
+  /**
+   * Returns the releases to check. Release 0.1.0 is omitted, because the file of 0.2.0 also lists
+   * all variables and arguments of 0.1.0.
+   */
   static List<Release> releases() {
     return Release.since(Release.V0_2_0);
   }
@@ -138,7 +141,7 @@ class OfferedSettingsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void each_variable_sets_its_key(Release release) {
+  void each_environment_variable_still_sets_its_configuration_key(Release release) {
     checkVariables(read(release), Environment::read); // The full loader would open files.
   }
 
@@ -163,7 +166,7 @@ class OfferedSettingsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void the_variables_without_a_key_are_known(Release release) {
+  void environment_variables_that_set_no_configuration_key_are_still_recognized(Release release) {
     assertThat(read(release).getStringList("other-variables")).allMatch(Environment::isKnown);
   }
 
@@ -206,7 +209,7 @@ class OfferedSettingsTest {
 
   @ParameterizedTest
   @MethodSource("releasesWithFullLists")
-  void each_command_has_its_options(Release release) {
+  void each_command_still_has_the_options_of_the_release(Release release) {
     Map<String, List<String>> present = new HashMap<>();
     addOptions(new CommandLine(RaftCommand.class).getCommandSpec(), present);
     addOptions(new CommandLine(MigrateJournal.class).getCommandSpec(), present);
@@ -243,7 +246,7 @@ class OfferedSettingsTest {
   /** An error about the missing directory proves that the command line was parsed. */
   @ParameterizedTest
   @MethodSource("releases")
-  void the_raft_tool_takes_its_commands(Release release) {
+  void the_raft_tool_still_accepts_the_commands_of_the_release(Release release) {
     String missing = temporary.resolve("missing").toString();
     for (String line : read(release).getStringList("raft")) {
       String given = line.replace("NEW", temporary.resolve("new").toString());
@@ -270,7 +273,7 @@ class OfferedSettingsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void the_log_tool_takes_its_commands(Release release) throws IOException {
+  void the_log_tool_still_accepts_the_commands_of_the_release(Release release) throws IOException {
     List<String> shown = Page.of("docs/storage.md").find("(?m)^bin/log-tool (.*?) +#");
     assertThat(shown).hasSize(4);
     List<String> lines = new ArrayList<>(read(release).getStringList("log-tool"));
@@ -286,7 +289,8 @@ class OfferedSettingsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void the_test_kit_reads_its_properties(Release release) throws IOException {
+  void the_test_kit_still_reads_the_system_properties_of_the_release(Release release)
+      throws IOException {
     StringBuilder sources = new StringBuilder();
     try (Stream<Path> files = Files.walk(Checkout.file("testkit/src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -159,7 +159,7 @@ class BusyApplicationTest {
   void writes_succeed_when_the_log_needs_new_segments() {
     blockApplication();
 
-    String value = "x".repeat(30_000); // a segment has 64 KiB
+    String value = "x".repeat(30_000); // a log segment holds 64 KiB here
     for (int i = 0; i < 12; i++) {
       done(there -> there.map("big", Codec.text()).put("key", value));
     }

@@ -111,7 +111,7 @@ class ManyGroupsOutputTest {
   }
 
   @Test
-  void groups_without_meters_of_their_own_are_counted_together() {
+  void groups_that_are_not_listed_in_metered_groups_share_one_set_of_meters() {
     MeterRegistry registry = new SimpleMeterRegistry();
     try (ManyGroups groups =
         new ManyGroups(

@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests fencing in three simulated processes, of which only {@code a} has a member. The test spawns
- * the actors itself, in place of Cluster Sharding. Their mailboxes do not check the node lease, so
- * a replaced actor keeps running.
+ * the actors itself, in place of Cluster Sharding. The actors' mailboxes do not check the node
+ * lease, so an actor keeps running after a successor has replaced it.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -260,7 +260,8 @@ class FencedActorTest {
   }
 
   @Test
-  void actors_that_start_together_share_token_requests_and_the_lease_is_released() {
+  void
+      actors_that_start_together_share_token_requests_and_the_lease_behind_the_token_is_released() {
     start("");
     for (int i = 0; i < 500; i++) {
       spawn("b", system -> recordingItsToken());

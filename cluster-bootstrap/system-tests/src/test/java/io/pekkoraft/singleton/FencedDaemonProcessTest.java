@@ -90,9 +90,9 @@ class FencedDaemonProcessTest {
   }
 
   /**
-   * Blocks the second sale's transaction after it has stored its projection offset, until another
-   * transaction stores an offset. Blocking the first sale would prove nothing: both transactions
-   * would insert the offset row, and conflict even without fencing.
+   * Blocks the second sale's transaction after it has stored its projection offset. The transaction
+   * continues when another transaction stores an offset. Blocking the first sale would prove
+   * nothing: both transactions would insert the offset row, and conflict even without fencing.
    */
   private DataSource freezingTheSecondSale(DataSource pool) {
     return proxy(

@@ -48,8 +48,8 @@ class RandomMigrationTest {
   private static final int COMMAND_BYTES = 64 << 10;
 
   /**
-   * The minimum number of progress reports in a migration: three steps for each of three kinds of
-   * data.
+   * The minimum number of progress reports in a migration. It has three steps each for events,
+   * snapshots and durable states.
    */
   private static final int LEAST_REPORTS = 9;
 
@@ -100,8 +100,8 @@ class RandomMigrationTest {
     }
 
     void run() throws Exception {
-      // Use more than 1,000 events, because a migration reports its progress, and an export
-      // commits, once per 1,000 items.
+      // Use more than 1,000 events, because a migration reports its progress once per 1,000 items.
+      // An export also commits once per 1,000 items.
       history.fill(random.nextInt(1_500, 3_000), 3 * COMMAND_BYTES);
       importWithTrouble();
       assertOffsetsAreKept();

@@ -146,8 +146,8 @@ class SameAsJdbcTest {
     }
 
     /**
-     * Returns the ids that still have events. The others are omitted, because the replicated
-     * journal lists them and JDBC does not.
+     * Returns the persistence ids that still have events. An id whose events were all deleted is
+     * omitted, because the replicated journal lists it and JDBC does not.
      */
     private List<String> idsWithEvents() throws Exception {
       var byId = (CurrentEventsByPersistenceIdQuery) queries;
@@ -214,8 +214,8 @@ class SameAsJdbcTest {
   }
 
   /**
-   * An entity whose state is the list of its events. It answers each {@link Run} with the first
-   * result that it gets.
+   * An entity whose state is the list of its events. It performs the action of each {@link Run},
+   * and answers with the first result of that action.
    */
   private static final class Entity extends AbstractPersistentActor {
     final List<String> state = new ArrayList<>();

@@ -13,7 +13,7 @@ class HistoryCheckerTest {
   private final HistoryChecker checker = new HistoryChecker();
 
   @Test
-  void two_events_with_one_number_are_a_fork() {
+  void two_different_events_with_the_same_sequence_number_are_reported_as_a_fork() {
     checker.stored(FIRST);
     checker.stored(new Seen(ID, 1, "other", 30));
     assertViolation("has forked");

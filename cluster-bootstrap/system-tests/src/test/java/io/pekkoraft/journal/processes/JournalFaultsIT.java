@@ -99,7 +99,10 @@ class JournalFaultsIT {
         .isGreaterThanOrEqualTo(disksPoweredOff / 2);
   }
 
-  /** Each kind of fault comes once at the beginning, so that a short run has them all. */
+  /**
+   * Returns the faults to inject. The list begins with one fault of each kind, so that even a short
+   * run covers all kinds.
+   */
   private List<Fault> plan() {
     List<Fault> round = new ArrayList<>();
     for (Fault fault : Fault.values()) {
@@ -151,7 +154,10 @@ class JournalFaultsIT {
     }
   }
 
-  /** Cuts a node off from the members. The client still reaches a member that is cut off. */
+  /**
+   * Cuts a node off from the members. If that node is itself a member, the client-only node still
+   * reaches it.
+   */
   private void cut(Namespaces network, boolean outgoing, boolean incoming, Duration length)
       throws Exception {
     String victim = victim(nodes).id();

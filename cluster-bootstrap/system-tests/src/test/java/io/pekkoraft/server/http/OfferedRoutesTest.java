@@ -51,7 +51,10 @@ class OfferedRoutesTest {
     node.backup = new byte[] {1};
   }
 
-  /** {@code HttpApiTest} checks the six routes of 0.1.0. */
+  /**
+   * Returns the releases to check. Release 0.1.0 is omitted, because {@code HttpApiTest} checks its
+   * six routes.
+   */
   static List<Release> releases() {
     return Release.since(Release.V0_2_0);
   }
@@ -60,7 +63,7 @@ class OfferedRoutesTest {
   @MethodSource("releases")
   void each_request_gets_the_status_headers_and_fields_that_the_release_gave(Release release)
       throws IOException {
-    if (release != Release.V0_2_0) { // Release 0.2.0 knew only version 1 of the store.
+    if (release != Release.V0_2_0) { // Release 0.2.0 knew only state machine version 1.
       useNewestVersion();
     }
     List<String> lines = Files.readAllLines(release.baselines().resolve("requests.txt"));
