@@ -89,7 +89,7 @@ final class ChangeFeed {
     ReadConsistency consistency =
         origin.isHere()
             ? ReadConsistency.notBefore(Math.max(notBefore, changes.index()))
-            : ReadConsistency.lease(); // the known index might be from an earlier epoch
+            : ReadConsistency.lease(); // a polled index may be from an earlier epoch
     return structures
         .ask(query, consistency, READ_TIMEOUT)
         .thenCompose(
@@ -110,8 +110,9 @@ final class ChangeFeed {
   /**
    * Ends the session if the member that serves this process has stopped applying entries. Called
    * after each committed keep-alive. A follower with a failed or blocked state machine still
-   * forwards keep-alives. Without this check, the session would survive although its waiters and
-   * key holders see no more changes. The member is probed only if it lags or a poll has failed.
+   * forwards keep-alives. Without this check, the session would survive although the lock waiters
+   * and key holders that use it see no more changes. The member is probed only if it lags or a poll
+   * has failed.
    */
   void endIfMemberStopped(SessionLease lease, long keepAliveIndex) {
     long applied = changes.applied();
@@ -120,7 +121,8 @@ final class ChangeFeed {
     if (!isBehind || readLoops.isEmpty()) {
       return;
     }
-    // Wait for at least the session's time to live. A longer outage would end the session anyway.
+    // The probe waits for at least the session's time to live. A longer outage would end the
+    // session anyway.
     Duration patience = Collections.max(List.of(READ_TIMEOUT, structures.timeToLive()));
     var unused =
         structures

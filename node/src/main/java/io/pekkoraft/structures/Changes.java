@@ -24,7 +24,9 @@ public final class Changes {
 
   private record Interest(String prefix, Runnable wake) {}
 
-  /** Sorted by registration order, to keep simulations deterministic. */
+  /**
+   * The registrations in the order in which they were made, so that simulations are deterministic.
+   */
   private final Map<Long, Interest> interests = new ConcurrentSkipListMap<>();
 
   private final AtomicLong tickets = new AtomicLong();

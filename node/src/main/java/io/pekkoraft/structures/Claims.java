@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The holders of each lock or semaphore, and the waiters in the order of their arrival. A lock has
- * one permit and a semaphore several; a leader latch is a lock. A <em>claim</em> is the record of
- * one holder or waiter. A lock without claims takes no memory.
+ * one permit and a semaphore has several. A leader latch is stored as a lock. A <em>claim</em> is
+ * the record of one holder or waiter. A lock without claims takes no memory.
  */
 final class Claims {
-  /** The heap overhead of a claim, including that of its lock. */
+  /** The heap overhead of a claim, including the overhead of its lock. */
   private static final long OBJECT_BYTES = 550;
 
   private static final Comparator<Claimant> ORDER =
@@ -103,7 +103,7 @@ final class Claims {
     }
     if (lock != null && lock.permits != asked.permits() && rules.fixesPermits()) {
       return Answer.refused(
-          "the lock is held with permits=" // not formatted: digits must not depend on the locale
+          "the lock is held with permits=" // concatenated, so that no locale affects the digits
               + lock.permits
               + ", and this request has permits="
               + asked.permits()

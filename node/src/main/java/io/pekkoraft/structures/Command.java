@@ -32,14 +32,16 @@ public sealed interface Command {
       long proposedMicros)
       implements Command {}
 
-  /** Renews a grant that has a time to live. The new time counts from now. */
+  /** Renews a grant that has a time to live. The new time to live counts from this command. */
   record Renew(String name, String owner, long timeToLiveNanos) implements Command {}
 
   /**
    * Releases a permit, or leaves the queue.
    *
-   * @param ofSession whether the claim belongs to the session that sends this command
-   * @param token the token of the grant to release (since version 2); 0 for any claim of the owner
+   * @param ofSession whether the permit or the place in the queue belongs to the session that sends
+   *     this command
+   * @param token the fencing token of the grant to release, or 0 to release whatever the owner
+   *     holds or waits for. A token needs version 2 of the state machine
    */
   record Release(String name, String owner, boolean ofSession, long token) implements Command {
     public Release(String name, String owner, boolean ofSession) {

@@ -42,7 +42,7 @@ final class Entries {
    */
   final NavigableMap<Long, List<Item>> events = new TreeMap<>();
 
-  /** The history is incomplete up to this revision. */
+  /** Changes up to this revision may have been dropped from the history. */
   long forgotten;
 
   private final ForgottenChanges forgottenOfMaps = new ForgottenChanges();
@@ -232,8 +232,9 @@ final class Entries {
   }
 
   /**
-   * Returns the key's stored array if it equals {@code value}, and otherwise {@code value}. Sharing
-   * the array keeps the restore of a snapshot from holding two copies in the heap.
+   * Returns the key's stored array if it equals {@code value}, and otherwise {@code value}. The
+   * restore of a snapshot calls this method on the state that it replaces, so that an unchanged
+   * value is not in the heap twice during the restore.
    */
   byte[] shared(String key, byte[] value) {
     Entry present = entries.get(key);

@@ -295,7 +295,7 @@ public final class Layout {
 
   private static String readText(Input input) {
     String text = Fields.readText(input, "text", StructuresLimits.MAX_NAME_BYTES);
-    if (text.indexOf('\uFFFD') >= 0) { // a replacement character would grow on re-encoding
+    if (text.indexOf('\uFFFD') >= 0) { // invalid UTF-8, which would grow if encoded again
       throw new MalformedBytesException("a text is not UTF-8");
     }
     return text;

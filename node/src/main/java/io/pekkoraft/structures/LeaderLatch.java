@@ -50,13 +50,14 @@ public final class LeaderLatch implements AutoCloseable {
      * This process is now the leader, for as long as {@code leadership} is held. The listener's
      * {@link #lost} is not called until this method has returned. Work that runs inside this method
      * must therefore stop when the stage {@link RaftHolding#lost} completes. If you release {@code
-     * leadership}, the next candidate becomes the leader, and the listener is not notified.
+     * leadership}, the next candidate becomes the leader, and this listener's {@link #lost} is not
+     * called.
      */
     void elected(RaftHolding leadership);
 
     /**
-     * This process is no longer the leader. Unless the process is paused, or {@link #elected} is
-     * still running, this is called before another process is elected.
+     * This process is no longer the leader. This method is called before another process is
+     * elected, unless this process is frozen or {@link #elected} is still running.
      */
     void lost();
   }

@@ -68,9 +68,9 @@ public final class MapUpdate<V> {
 
   /**
    * Brings a copy up to date by putting and removing keys. The {@linkplain #isFirst first} update
-   * does not clear the copy, but removes only the keys that it does not list. So if all entries fit
-   * into that update, concurrent readers of the copy keep seeing the existing keys when the stream
-   * restarts.
+   * does not clear the copy, but removes only the keys that are missing from its entries. So if all
+   * entries fit into that update, concurrent readers of the copy keep seeing the existing keys when
+   * the stream restarts.
    */
   public void applyTo(Map<String, ? super V> copy) {
     if (isFirst) {

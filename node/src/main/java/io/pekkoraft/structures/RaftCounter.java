@@ -85,8 +85,8 @@ public final class RaftCounter {
     if (expected != 0) {
       return replace(expected, value, timeout);
     }
-    // An absent key also means 0, so try "if absent" and then "if 0". The order matters: the key
-    // may be created between the two steps, but no operation of a counter removes it.
+    // An absent key also means 0, so try "if absent" and then "if 0". This order is safe because
+    // the key can be created between the two steps, but never removed.
     long deadlineNanos = structures.deadlineNanos(timeout);
     return map.step()
         .ifAbsent(name)

@@ -163,8 +163,9 @@ public final class RaftHolding {
    * shortly afterwards. A callback that blocks or throws does not delay other holders.
    *
    * <p>An orderly shutdown completes this stage, and waits for half a second for your {@link
-   * #release()}. Then it frees the grant as soon as this stage's callbacks have returned. So if
-   * your work needs more than half a second to stop, a callback should wait until it has stopped.
+   * #release()}. After that wait it frees the grant as soon as this stage's callbacks have
+   * returned. So if your work needs more than half a second to stop, a callback should wait until
+   * it has stopped.
    */
   public CompletionStage<Done> lost() {
     CompletableFuture<Done> told = new CompletableFuture<>();
@@ -198,7 +199,8 @@ public final class RaftHolding {
             .propose(Layout.command(release), timeout)
             .thenApply(
                 outcome -> {
-                  if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // that freed the grant too
+                  if (Refusal.SESSION_ENDED.isCauseOf(
+                      outcome)) { // the session's end freed the grant
                     return new TypedOutcome.Answered<>(0, Done.done());
                   }
                   if (!(outcome instanceof Outcome.Committed)) {

@@ -224,7 +224,8 @@ public final class RaftLock {
         // during an outage.
         if (proposal.outcome() instanceof Outcome.Indeterminate) {
           giveBackIfRefused(proposal.lease());
-          // Release again later, because the first release may overtake the acquisition.
+          // Release again later, because the first release may reach the group before the Acquire
+          // command.
           structures.schedule(structures.timeToLive(), () -> giveBackIfRefused(proposal.lease()));
         }
       } else if (done.answer().status() == Status.HELD) {
@@ -271,7 +272,7 @@ public final class RaftLock {
                   return true;
                 }
                 if (request.isOver()) {
-                  return false; // a second holding would be rejected, which would free the lock
+                  return false; // granting it a second time would release the caller's lock
                 }
                 if (done.answer().status() == Status.HELD) {
                   held(lease, done);

@@ -221,7 +221,8 @@ public final class RaftMap<V> {
     }
     RaftEntry<V> before = found.answer();
     V value = change.apply(before.value());
-    // Avoid ifUnchanged, which treats a stored value that decodes to null as an absent key.
+    // Do not use ifUnchanged here: if a stored value decodes to null, it would treat the key as
+    // absent.
     Step<V> step = step().condition(before.key(), Condition.Test.REVISION, before.revision(), null);
     return (value == null ? step.remove(before.key()) : step.put(before.key(), value))
         .ask(structures.until(deadlineNanos))
@@ -374,8 +375,9 @@ public final class RaftMap<V> {
     void forgotten();
 
     /**
-     * The watch has ended without losing a change. It can be {@linkplain WatchFailure#resume
-     * resumed}, or started again in another process. The failure has been logged.
+     * The watch has ended because of a failure, but has missed no change. It can be {@linkplain
+     * WatchFailure#resume resumed}, or started again in another process. The failure has been
+     * logged.
      *
      * <p>The default implementation resumes the watch if the group is merely unavailable. It calls
      * {@link #forgotten} if the member that served the watch is gone or a value cannot be decoded.
@@ -392,8 +394,9 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Delivers every change of the keys with a prefix to a callback, or ends with an error. Most
-   * programs are simpler with the stream {@link #watch(String)}, which lists the entries first.
+   * Watches the keys that start with a prefix. The watcher receives every change to those keys, or
+   * is told that the watch has ended. Most programs are simpler with the stream {@link
+   * #watch(String)}, which lists the entries first.
    *
    * <p>The revision is assumed to belong to the current epoch. For a revision that was stored or
    * comes from another process, use {@link #watch(String, long, long, Watcher)}.

@@ -329,8 +329,8 @@ public final class RaftStructures implements AutoCloseable {
 
   /**
    * @param isUnwanted returns true if the command should no longer be sent. It is checked after a
-   *     session is chosen. A shutdown cancels its requests before it ends the session, so this
-   *     check keeps them from being retried in a new session
+   *     session is chosen. A shutdown cancels the pending requests before it ends the session, so
+   *     this check keeps them from being retried in a new session
    */
   CompletionStage<Proposal> propose(Command command, Duration timeout, BooleanSupplier isUnwanted) {
     SessionLease present = lease();

@@ -28,7 +28,7 @@ final class Registration {
 
   /**
    * The log index at which a put last failed because the key had another revision than expected.
-   * The next two fields identify this process's session at that time.
+   * {@link #session} and {@link #sessionEpoch} identify this process's session at that time.
    */
   private volatile long takenIndex;
 

@@ -74,7 +74,7 @@ final class SessionLease {
   }
 
   /**
-   * Returns the maximum relative drift of the leader's clock and of the local clock.
+   * Returns the fraction by which the leader's clock and the local clock may each run fast or slow.
    *
    * @throws IllegalArgumentException if the setting is out of range
    */
@@ -175,8 +175,8 @@ final class SessionLease {
   }
 
   /**
-   * Like {@link #add}, but first renews the lease if it has expired, which can happen before the
-   * group's reply arrives.
+   * Like {@link #add}, but first renews the lease if it has expired. The lease counts from the
+   * sending of a command, so it may have expired by the time a slow reply arrives.
    */
   CompletionStage<Boolean> keep(Object dependent, Runnable lost, Duration timeout) {
     if (add(dependent, lost) || isOver) {

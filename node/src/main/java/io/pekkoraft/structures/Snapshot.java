@@ -164,7 +164,10 @@ record Snapshot(Entries entries, Claims claims, long changed) {
       do {
         int length = in.readInt();
         if (length < 0 || length > MAX_RECORD_BYTES) {
-          throw new IOException("a record of structures claims " + length + " bytes");
+          throw new IOException(
+              "a record in the snapshot of the structures has an invalid length of "
+                  + length
+                  + " bytes");
         }
         byte[] frame = new byte[length];
         in.readFully(frame);

@@ -101,7 +101,10 @@ public final class Structures implements StateMachine {
         .toList();
   }
 
-  /** Returns whether the active version supports releases by token. Thread-safe. */
+  /**
+   * Returns whether, in the active version, a release can name the fencing token of its grant.
+   * Thread-safe.
+   */
   @InternalApi
   public boolean releasesByToken() {
     return rules.releasesByToken();
@@ -114,8 +117,9 @@ public final class Structures implements StateMachine {
 
   /**
    * Sets the version of the rules by which commands are applied. Version 2 differs from version 1
-   * in four ways: the number of permits is fixed while a lock has holders, a request never shortens
-   * a grant, a release can name its token, and answers are smaller.
+   * in four ways: the number of permits is fixed while a lock has holders, a repeated request for a
+   * lock never shortens the grant, a release can name the fencing token of its grant, and answers
+   * are smaller.
    *
    * <p>If your state machine contains this one, switch to version 2 as follows. Raise your own
    * newest version by one, say to 5, and call {@code structures.useVersion(version >= 5 ? 2 : 1)}
@@ -194,7 +198,8 @@ public final class Structures implements StateMachine {
   }
 
   /**
-   * Applies a change. Overdue keys and claims are expired first, because the timer may fire late.
+   * Applies a change. Overdue keys, grants and lock waiters are expired first, because the timer
+   * may fire late.
    */
   private Answer step(CommandContext context, Supplier<Answer> change) {
     long dueBefore = nextEnd();

@@ -32,11 +32,11 @@ final class StructuresLimits {
   static final int MAX_ANSWER_BYTES = 4 << 20;
 
   /**
-   * The maximum size of the values in the answer to an update whose conditions failed. Only version
-   * 1 of the state machine can reach this limit. That version was released without a limit, but a
-   * huge answer could exhaust the heap of all members each time they replay the log. A shortened
-   * answer differs from the answer of a member that runs an older release. To make that rare, the
-   * limit is as high as a small heap allows.
+   * The maximum size of the values in the answer to an update whose conditions failed. Without a
+   * limit, a huge answer could exhaust the heap of all members each time they replay the log. Only
+   * version 1 of the state machine gives answers of this size. Older releases run that version
+   * without the limit, so their answer differs from a shortened one. To make such differences rare,
+   * the limit is as high as a small heap allows.
    */
   static final int MAX_UNMET_VALUE_BYTES = 16 << 20;
 
@@ -64,7 +64,7 @@ final class StructuresLimits {
   /** Rejects unpaired surrogates, which UTF-8 encoding would silently turn into question marks. */
   static String checkCharacters(String what, String text) {
     if (!text.equals(new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8))) {
-      throw new IllegalArgumentException(what + " has half of a character");
+      throw new IllegalArgumentException(what + " has half of a character (an unpaired surrogate)");
     }
     return text;
   }

@@ -50,7 +50,10 @@ final class StructuresShutdown implements Extension {
 
   private final ActorSystem<?> system;
 
-  /** A closed instance stays here until closing its session has succeeded or timed out. */
+  /**
+   * The instances to shut down. A closed instance stays in this set until the group has confirmed
+   * the end of its session, or that wait has timed out.
+   */
   private final Set<RaftStructures> instances = new LinkedHashSet<>();
 
   private StructuresShutdown(ActorSystem<?> system) {

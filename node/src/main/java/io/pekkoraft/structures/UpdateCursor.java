@@ -123,7 +123,8 @@ final class UpdateCursor<V> {
     return Source.<NotUsed, List<MapUpdate<V>>>unfoldAsync(NotUsed.getInstance(), this::unfold)
         .watchTermination(
             (notUsed, ended) -> {
-              // Without an executor, this stage runs callbacks on the common pool.
+              // Pass a direct executor, because this stage would otherwise run the callback on the
+              // common pool.
               var unused = ended.whenCompleteAsync((done, failure) -> stopWaiting(), Runnable::run);
               return notUsed;
             })
@@ -173,7 +174,7 @@ final class UpdateCursor<V> {
           readLatest(
               new Query(Query.Kind.ENTRIES, watched, pages.isEmpty() ? "" : pages.lastKey(), 0),
               this::onPage);
-      // Avoid reader.next, which would wait for a change. That would delay the update that
+      // Do not use reader.next here: it would wait for a change, and so delay the update that
       // completes the consumer's copy.
       case CATCHING_UP ->
           readLatest(new Query(Query.Kind.EVENTS, watched, "", after), this::onMissedChanges);

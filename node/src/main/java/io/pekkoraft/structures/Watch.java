@@ -143,7 +143,8 @@ final class Watch<V> {
       then.run();
       return;
     }
-    // thenCompose turns null and any throwable, even OutOfMemoryError, into a failed stage.
+    // If the watcher returns null or throws anything, even OutOfMemoryError, thenCompose turns that
+    // into a failed stage.
     CompletionStage<?> handled =
         CompletableFuture.completedFuture(List.copyOf(changes))
             .thenCompose(copy -> watcher.changed(copy, revision));

@@ -30,7 +30,9 @@ public final class WatchReader {
   /** The polling interval of an idle watch, in election timeouts. */
   private static final int INTERVAL = 2;
 
-  /** The maximum age of the member's state, in election timeouts. */
+  /**
+   * The maximum staleness of the local member's state that a read accepts, in election timeouts.
+   */
   private static final int STALENESS = 2;
 
   /** The watch ends after reads have failed for this many election timeouts. */
@@ -198,7 +200,8 @@ public final class WatchReader {
     boolean isGone =
         switch (Refusal.of(why)) {
           case CLOSED, INVALID, OTHER_EPOCH, SESSION_ENDED -> true;
-          // A remote client tries the other members.
+          // These refusals end the watch only at a local member. A remote client tries the other
+          // members.
           case MEMBER_FAILED, MEMBER_STOPPED, MEMBER_REMOVED ->
               origin.client() instanceof RaftGroup;
           case NO_LEADER, OVERLOADED, TIMED_OUT, UNANSWERED -> false;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Deadlines {
   /**
-   * The dispatcher that renews leases and expires requests on time, even while the members' thread
-   * or the application's threads are blocked.
+   * The dispatcher that renews leases and expires requests on time, even while the thread that runs
+   * the members or the application's threads are blocked.
    */
   public static final String DISPATCHER = "pekko-raft.dispatcher";
 

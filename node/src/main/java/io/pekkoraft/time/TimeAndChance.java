@@ -36,8 +36,8 @@ public final class TimeAndChance extends Setup {
    * corresponds to the start of 1970.
    *
    * @param monotonicNanos a monotonic clock like {@link System#nanoTime}
-   * @param random the source of identities and seeds; in production, no other generator may produce
-   *     the same sequence
+   * @param random the source of identities and seeds; in production, its sequence must differ from
+   *     that of every other process and run
    */
   public TimeAndChance(LongSupplier monotonicNanos, RandomGenerator random) {
     this(monotonicNanos, () -> monotonicNanos.getAsLong() / 1000, random);
@@ -46,8 +46,8 @@ public final class TimeAndChance extends Setup {
   /**
    * @param monotonicNanos a monotonic clock like {@link System#nanoTime}
    * @param timeOfDayMicros a wall clock, in microseconds since 1970
-   * @param random the source of identities and seeds; in production, no other generator may produce
-   *     the same sequence
+   * @param random the source of identities and seeds; in production, its sequence must differ from
+   *     that of every other process and run
    */
   public TimeAndChance(
       LongSupplier monotonicNanos, LongSupplier timeOfDayMicros, RandomGenerator random) {

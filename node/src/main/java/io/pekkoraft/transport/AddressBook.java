@@ -52,8 +52,8 @@ public final class AddressBook {
   }
 
   /**
-   * Returns the members at an address. There can be several if a stale entry names a reused
-   * address.
+   * Returns the members at an address. There can be several if one member now uses an address that
+   * this book still lists for another.
    */
   public List<NodeId> membersAt(String address) {
     return addresses.entrySet().stream()

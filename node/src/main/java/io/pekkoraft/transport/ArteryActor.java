@@ -25,7 +25,10 @@ final class ArteryActor implements Recipient {
   private final String actor;
   private final LongSupplier numbers;
 
-  /** Null until the first message with a payload, because reading the settings is slow. */
+  /**
+   * The frame sizes. Reading them from the settings is slow, so this field stays null until the
+   * first message with a payload.
+   */
   private volatile @Nullable Frame frame;
 
   /**

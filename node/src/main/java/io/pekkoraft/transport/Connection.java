@@ -37,7 +37,7 @@ public interface Connection {
   /** Receives the events of a connection. */
   interface Listener {
 
-    /** The remote host has accepted the TCP connection. The handshake may still take a while. */
+    /** The remote host has accepted the TCP connection. A TLS handshake may still follow. */
     default void answered() {}
 
     /** The remote host has refused the connection. {@link #closed} follows. */
@@ -53,7 +53,7 @@ public interface Connection {
      * A frame has arrived. If this method throws, the connection ends and {@link #closed} is
      * called.
      *
-     * @param frame valid until this returns
+     * @param frame the frame's bytes, which are valid only until this method returns
      */
     void received(java.nio.ByteBuffer frame);
 

@@ -11,7 +11,8 @@ public final class ConnectionsSetup extends Setup {
   private final Consumer<Function<Connection, Connection.Listener>> listen;
 
   /**
-   * @param port the port that is advertised together with the actor system's host
+   * @param port the port for direct connections, which other processes are told together with the
+   *     actor system's host
    * @param listen receives the transport's acceptor, which returns a listener for each incoming
    *     connection
    */

@@ -74,7 +74,8 @@ final class FrameReader {
     }
     int needed = filled + count;
     if (pieces.length < needed) {
-      // Grow in proportion to the received bytes, because a peer can claim any length.
+      // Size the buffer by the bytes received so far and not by the length prefix, because a peer
+      // can claim any length.
       pieces = Arrays.copyOf(pieces, (int) Math.min(length, 4L * needed));
     }
     bytes.readBytes(pieces, filled, count);

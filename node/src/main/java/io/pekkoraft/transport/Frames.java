@@ -25,7 +25,7 @@ final class Frames {
   /** The first version that has the frame {@link #BATCH}. */
   static final int BATCHES_SINCE = 2;
 
-  /** A process that supports only older versions is rejected. */
+  /** The oldest supported protocol version. A process that supports only older ones is rejected. */
   static final int OLDEST_VERSION = 1;
 
   /** The largest frame that is read. */
@@ -57,8 +57,8 @@ final class Frames {
    * @param from the sender's Artery address
    * @param bootId the sender's boot id
    * @param to the Artery address of the intended receiver
-   * @param secret the secret from the receiver's {@link ListenAddress}, which the receiver requires
-   *     for a connection
+   * @param secret the secret from the receiver's {@link ListenAddress}. The receiver refuses a
+   *     connection without it
    * @param own the sender's listen address
    */
   record Hello(

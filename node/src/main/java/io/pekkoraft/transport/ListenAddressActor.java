@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * the same path.
  */
 final class ListenAddressActor extends AbstractBehavior<Object> {
-  /** The dot prevents a clash with the actor name of any member. */
+  /** The actor's name. Its dot prevents a clash with the actor name of any member. */
   static final String NAME = "pekko-raft.places";
 
   /** Requests the listen address of the process at this Artery address. */
