@@ -188,8 +188,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void
-      the_remove_command_covers_the_groups_of_other_nodes_even_if_the_contacted_node_runs_only_one() {
+  void the_remove_command_covers_groups_of_other_nodes_even_if_the_contacted_node_has_one_group() {
     RaftMember own = start("a", "").start(counterOn("counter", "a"));
     List<RaftMember> members = new ArrayList<>(List.of(own));
     for (String id : List.of("b", "c", "d")) {
@@ -220,8 +219,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void
-      the_remove_command_does_not_affect_another_application_that_runs_at_a_listed_members_address() {
+  void the_remove_command_does_not_affect_another_application_at_a_listed_members_address() {
     RaftMember own = start("a", systems.members("a", "b")).start(counterOn("counter", "a"));
     PekkoRaft other = start("b", systems.members("b"));
     for (RaftMember member :

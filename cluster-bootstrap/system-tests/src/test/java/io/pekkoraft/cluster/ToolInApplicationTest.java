@@ -38,9 +38,8 @@ class ToolInApplicationTest {
   @TempDir Path work;
 
   @Test
-  void
-      the_tool_needs_none_of_the_applications_environment_variables_and_starts_none_of_its_extensions()
-          throws Exception {
+  void the_tool_neither_needs_the_applications_environment_variables_nor_starts_its_extensions()
+      throws Exception {
     Files.writeString(resources.resolve("application.conf"), APPLICATION);
     Files.writeString(
         resources.resolve("reference.conf"), "pekko.library-extensions += shop.FailsToLoad");

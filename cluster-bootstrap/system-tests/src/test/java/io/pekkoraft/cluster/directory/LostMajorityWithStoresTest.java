@@ -202,9 +202,8 @@ class LostMajorityWithStoresTest {
   }
 
   @Test
-  void
-      the_recovery_plan_reports_lost_entries_if_the_survivor_with_the_newest_store_is_not_listed_first()
-          throws IOException {
+  void the_recovery_plan_reports_lost_entries_unless_the_newest_store_is_listed_first()
+      throws IOException {
     try (Systems systems = new Systems(directory, "a", "b", "c", "d")) {
       RaftGroup a = start(systems, "a", "");
       RaftGroup b = start(systems, "b", "");

@@ -24,8 +24,7 @@ class HistoryTest {
   }
 
   @Test
-  void
-      the_check_for_any_machine_allows_a_handler_after_a_move_only_if_its_message_was_dequeued_before() {
+  void the_lenient_check_lets_the_old_host_handle_only_messages_dequeued_before_the_entity_moved() {
     move("x", 1);
     history.began("a", "x", 1, new Handler(19, 50), 1);
     assertThat(history.violationsOnAnyMachine()).isEmpty();
@@ -40,8 +39,7 @@ class HistoryTest {
   }
 
   @Test
-  void
-      a_frozen_node_may_run_a_handler_after_a_move_only_if_it_dequeued_the_message_before_resuming() {
+  void after_an_entity_moves_its_frozen_old_host_may_handle_only_messages_dequeued_earlier() {
     move("x", 1);
     history.froze(new Freeze("a", 20, 40));
     history.began("a", "x", 1, new Handler(19, 50), 1);

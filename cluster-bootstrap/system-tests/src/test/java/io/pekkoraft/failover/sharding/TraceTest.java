@@ -68,8 +68,7 @@ class TraceTest {
   }
 
   @Test
-  void
-      the_wait_elsewhere_figure_covers_only_requests_between_healthy_nodes_to_non_persistent_entities() {
+  void the_wait_on_healthy_nodes_covers_only_their_requests_to_their_non_persistent_entities() {
     hear("a", "started 1 plain-1", "started 2 1");
     hear("b", "started 3 plain-2");
     trace.begin();
