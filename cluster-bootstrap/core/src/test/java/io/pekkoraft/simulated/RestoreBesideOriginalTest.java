@@ -38,7 +38,7 @@ class RestoreBesideOriginalTest {
   }
 
   @Test
-  void a_trial_restore_under_another_cluster_name_takes_no_clients_from_the_live_group() {
+  void a_group_restored_under_another_cluster_name_takes_no_clients_from_the_live_group() {
     try (Tallies tallies = new Tallies(kit -> kit.processes(5))) {
       ApplicationCluster cluster = tallies.cluster;
       DistantGroup client =
@@ -105,8 +105,9 @@ class RestoreBesideOriginalTest {
   }
 
   /**
-   * A coordinator is the leader of the coordination group, and grants leases. In release 0.2.0 it
-   * does not report the group's members, and its grants carry no epoch.
+   * A coordinator is the leader of the coordination group, and grants leases. A coordinator of
+   * release 0.2.0 does not report the group's members, and its grants carry no epoch. Here the
+   * client learns the epoch from member b, which runs a newer release.
    */
   @Test
   void a_coordinator_of_0_2_0_is_trusted_after_an_upgraded_member_has_reported_the_epoch() {

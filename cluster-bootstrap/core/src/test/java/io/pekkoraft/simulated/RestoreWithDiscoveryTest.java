@@ -57,7 +57,10 @@ class RestoreWithDiscoveryTest {
           .config("d", CONFIG)
           .start();
 
-  /** The first lookups fail, and later ones read the configuration. */
+  /**
+   * A discovery method whose first {@code failing-lookups} lookups fail. Later lookups return the
+   * endpoints from the configuration.
+   */
   public static final class LateDiscovery extends ServiceDiscovery {
     private final ExtendedActorSystem system;
     private int lookups;
@@ -122,7 +125,7 @@ class RestoreWithDiscoveryTest {
   }
 
   @Test
-  void the_node_leaves_a_group_alone_that_another_process_starts_late() {
+  void the_restored_node_does_not_disturb_the_group_if_another_process_starts_its_member_late() {
     restartWithoutGroup("b");
     startRestored(0);
     cluster.elapse(LIMIT);
@@ -135,7 +138,7 @@ class RestoreWithDiscoveryTest {
   }
 
   @Test
-  void the_node_leads_after_a_minute_if_another_process_never_starts_the_group() {
+  void the_restored_node_leads_after_a_minute_if_another_process_never_starts_its_member() {
     restartWithoutGroup("b");
     startRestored(0);
     cluster.elapse(Duration.ofSeconds(70));

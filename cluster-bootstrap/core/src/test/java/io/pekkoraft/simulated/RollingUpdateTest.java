@@ -111,7 +111,7 @@ class RollingUpdateTest {
   }
 
   @Test
-  void at_shutdown_a_process_stops_forwarding_messages_before_the_phase_times_out() {
+  void a_process_stops_forwarding_messages_before_its_coordinated_shutdown_phase_times_out() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> proxy(system, "s1"))
             .processes(1)

@@ -37,9 +37,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs random states through snapshots, restarts and leader changes, and compares each reply with
- * that of an unreplicated reference state. A reply may differ only after a serialization warning
- * has been logged. {@code -Draft.states.seeds=N} runs more seeds.
+ * Applies random commands to replicated states with various field types, while members take
+ * snapshots, restart and change the leader. Each reply is compared with that of an unreplicated
+ * reference state. A reply may differ only after a serialization warning has been logged. {@code
+ * -Draft.states.seeds=N} runs more seeds.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -52,7 +53,10 @@ final class SerializedStatesTest {
   private final Logger log = (Logger) LoggerFactory.getLogger(Replicated.class);
   private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
 
-  /** Keeps classes and references, as the usual Kryo serializer for Pekko does. */
+  /**
+   * A serializer that preserves the classes of objects and shared references between them, as the
+   * usual Kryo serializer for Pekko does.
+   */
   public static final class KryoSerializer extends SerializerWithStringManifest {
     private final Kryo kryo = new Kryo();
 

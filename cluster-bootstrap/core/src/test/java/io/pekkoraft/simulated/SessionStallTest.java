@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A session makes progress after a lost command, although the group stores only a limited number of
- * replies for each session.
+ * The group stores only a limited number of replies for each session. If the network loses a
+ * command, the replies to later commands could use up that limit before the lost command is
+ * retried. These tests check that the session still makes progress.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

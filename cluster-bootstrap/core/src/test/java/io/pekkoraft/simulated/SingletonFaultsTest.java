@@ -84,7 +84,7 @@ class SingletonFaultsTest {
   void in_a_graceful_shutdown_the_successor_waits_until_the_instance_has_stopped() {
     leaderElsewhere();
     cluster.always(
-        "the next begins when the last has stopped",
+        "the next begins when the last instance has stopped",
         () -> invoicing.instances.newestToken() == token || invoicing.instances.alive() <= 1);
     Duration before = cluster.now();
     cluster.terminate(home);

@@ -90,7 +90,9 @@ class SingletonPictureTest {
         .hasMessageContaining("picture: ");
     assertThat(Files.readString(Pictures.file(PICTURE)))
         .contains("\"invariant\":\"what a later instance wrote stays\"")
-        .as("the role (field 1), an active instance (field 12) and a stale instance (field 13)")
+        .as(
+            "the picture's data has the role (field 1), an active instance (field 12) and a stale"
+                + " instance (field 13)")
         .containsPattern("\\d,1,\"LEADER\"")
         .containsPattern("\\d,12,\"stock \\d+\"")
         .containsPattern("\\d,13,\"stock \\d+\"")

@@ -81,7 +81,7 @@ class SingletonStopTest {
 
   @ParameterizedTest
   @CsvSource({"3, 1, 0", "3, 2, 0", "3, 3, 150", "5, 4, 50", "3, 5, 2500", "5, 6, 2000"})
-  void the_instance_finishes_when_its_host_is_the_last_to_begin_shutting_down(
+  void the_instance_finishes_stopping_when_its_host_is_the_last_to_begin_shutting_down(
       int processes, long seed, long laterMillis) {
     try (ApplicationCluster cluster = start(processes, seed)) {
       cluster.others(host()).forEach(name -> cluster.machine(name).beginTermination(() -> {}));
@@ -97,7 +97,8 @@ class SingletonStopTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
-  void the_instance_finishes_when_the_processes_begin_to_stop_a_second_apart(int processes) {
+  void the_instance_finishes_stopping_when_the_processes_begin_to_shut_down_a_second_apart(
+      int processes) {
     try (ApplicationCluster cluster = start(processes, 1)) {
       for (String name : cluster.others(host())) {
         cluster.machine(name).beginTermination(() -> {});

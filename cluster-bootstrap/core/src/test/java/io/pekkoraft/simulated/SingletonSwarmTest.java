@@ -30,7 +30,7 @@ class SingletonSwarmTest {
   private record Result(
       Map<String, Integer> faults, int tenures, int issued, long refused, long steps, long hash) {}
 
-  /** Runs one seed, and draws a picture of the run if it fails. */
+  /** Runs one seed, and draws the run's timeline if the run fails. */
   private static Result drawn(long seed, Duration faulty) {
     return Pictures.of("singletons-" + seed, () -> run(seed, faulty));
   }

@@ -66,8 +66,9 @@ class SleepTest extends SleepFixture {
   }
 
   /**
-   * The reported age of a follower's state does not change during sleep. If the follower fell
-   * asleep with a stale state, it would therefore stay unready.
+   * A follower is ready only if its state is recent, and the reported age of that state does not
+   * change during sleep. So a follower must not fall asleep with a stale state, or it would stay
+   * unready.
    */
   @Test
   void a_follower_whose_replies_were_late_is_ready_while_it_sleeps() {
@@ -180,7 +181,10 @@ class SleepTest extends SleepFixture {
         .isEqualTo(call(leader(), RaftMember::status).lastIndex());
   }
 
-  /** The replies to the last heartbeats then arrive after the leader has fallen asleep. */
+  /**
+   * With such a long round trip, the replies to the last heartbeats arrive after the leader has
+   * fallen asleep.
+   */
   @Test
   void the_group_sleeps_although_a_round_trip_takes_longer_than_the_heartbeat_interval() {
     ApplicationCluster cluster = start(kit(""));
@@ -340,7 +344,10 @@ class SleepTest extends SleepFixture {
     cluster.await("it steps down", FAILOVER, () -> member(leader).leadership() == null);
   }
 
-  /** All Raft messages are held, so the followers learn of the restart only from the transport. */
+  /**
+   * The network holds back all Raft messages, so the followers learn of the restart only from the
+   * transport.
+   */
   @Test
   void a_quick_restart_of_the_leaders_process_starts_an_election() {
     ApplicationCluster cluster = startAsleep();
@@ -412,8 +419,9 @@ class SleepTest extends SleepFixture {
   }
 
   /**
-   * The woken follower asks for pre-votes, and its request reaches the other follower before the
-   * leader's next heartbeat does.
+   * A read wakes one follower, but its WakeUp message to the leader is lost. That follower then
+   * asks for pre-votes, and its request reaches the other follower before the leader's next
+   * heartbeat does.
    */
   @Test
   void a_follower_whose_wake_up_is_lost_does_not_depose_the_leader() {
@@ -462,8 +470,8 @@ class SleepTest extends SleepFixture {
     write(leader, ADD, LIMIT);
     awaitSleepOf(cluster.others(away));
 
-    // Hold back the messages of the returning member. It then resembles a learner, which sends
-    // nothing of its own accord.
+    // Hold back the messages of the returning member. The leader must wake without them, because a
+    // returning learner would not send any.
     cluster
         .network()
         .hold(flight -> flight.peerMessage() != null && flight.from().name().equals(away));

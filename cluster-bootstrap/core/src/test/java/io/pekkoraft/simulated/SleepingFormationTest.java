@@ -29,9 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests two kinds of periodic {@link FormationMessage} in a sleeping group, which is an idle group
  * that has stopped its heartbeats. First, learners and witnesses poll for the member list. Second,
- * if a group grew from a single founder, the other members announce the group to that founder, so
- * that it does not form a second group after losing its disk. A sleeping group suspends these
- * messages only while they are not needed.
+ * if a group grew from a single founder, the other members keep telling that founder that the group
+ * exists. Without these announcements, the founder would form a second group after losing its disk.
+ * A sleeping group suspends these messages only while they are not needed.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -186,8 +186,8 @@ class SleepingFormationTest extends SleepFixture {
   }
 
   /**
-   * The founder's process still answers c, so only the leader can tell c that the founder is
-   * absent.
+   * The founder's member stops, but its process stays connected to follower c. So only the leader
+   * can tell c that the founder is absent.
    */
   @Test
   void a_follower_announces_the_group_when_its_leader_cannot_reach_the_founder() {

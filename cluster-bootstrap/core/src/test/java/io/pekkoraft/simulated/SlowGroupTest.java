@@ -35,9 +35,9 @@ class SlowGroupTest extends SleepFixture {
   }
 
   /**
-   * The candidate must wait for a slow voter instead of starting a new term. Otherwise each new
-   * term would make obsolete the vote that the voter is still writing to disk, and no vote would
-   * ever count.
+   * The candidate must wait for a slow voter instead of starting a new term. Otherwise the term
+   * would change while the voter is still writing its vote to disk. Every vote would then arrive
+   * for an old term, and none would count.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
@@ -90,8 +90,8 @@ class SlowGroupTest extends SleepFixture {
   }
 
   /**
-   * Heartbeats must not stop entirely, because a follower of an older version waits for only one
-   * election timeout.
+   * Heartbeats must not stop entirely, because a follower of an older version starts an election
+   * after only one election timeout without a heartbeat.
    */
   @Test
   void late_replies_reduce_the_heartbeat_rate() {
@@ -128,7 +128,7 @@ class SlowGroupTest extends SleepFixture {
   }
 
   @Test
-  void members_give_up_on_a_silent_peer_after_ten_timeouts_even_if_its_process_is_alive() {
+  void members_give_up_on_a_silent_peer_after_ten_election_timeouts_even_if_its_process_is_alive() {
     ApplicationCluster cluster = startAsleep();
     write(leader(), ADD, LIMIT);
     cluster.hold(PeerMessage.class);
@@ -143,7 +143,7 @@ class SlowGroupTest extends SleepFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"kill", "pause", "cut", "stop"})
-  void a_woken_group_replaces_a_lost_leader_without_waiting_for_ten_timeouts(String how) {
+  void a_woken_group_replaces_a_lost_leader_without_waiting_for_ten_election_timeouts(String how) {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
     write(leader, ADD, LIMIT);

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The process d has no member, and keeps running while the group is restored from a backup or
+ * The process d is a remote client, and keeps running while the group is restored from a backup or
  * recovered from a member that was behind. Either way, the end of the log is lost.
  */
 @ExtendWith(QuietLog.class)
@@ -123,7 +123,7 @@ class StructuresAfterRestoreTest {
     cluster.isolate(REMOTE);
     rollBack(tool);
     assertThat(done("a", one -> config(one).get("k", LIMIT)).value()).isEqualTo("kept");
-    for (int i = 0; i < newWrites; i++) { // 40 writes take the new log past the old revision
+    for (int i = 0; i < newWrites; i++) { // 40 writes make the new log longer than the old one
       put("a", "new");
     }
     cluster.heal();
@@ -150,8 +150,8 @@ class StructuresAfterRestoreTest {
 
   @ParameterizedTest
   @EnumSource
-  void holders_and_waiters_are_notified_and_their_locks_and_keys_become_free(Tool tool)
-      throws IOException {
+  void holders_and_waiters_learn_that_their_session_has_ended_and_the_locks_and_keys_become_free(
+      Tool tool) throws IOException {
     RaftHolding lock = done(REMOTE, one -> one.lock("kept").acquire(LIMIT));
     RaftHolding key = done(REMOTE, one -> config(one).register("key", "d", LIMIT));
     CompletionStage<TypedOutcome<RaftHolding>> waiter =
@@ -188,9 +188,12 @@ class StructuresAfterRestoreTest {
     assertThat(done(REMOTE, one -> one.lock("another").acquire(LIMIT)).isHeld()).isTrue();
   }
 
-  /** A session id is a log index, so the restored group can reuse it for another session. */
+  /**
+   * A session id is a log index, so the restored group can give an old session's id to a new
+   * session.
+   */
   @Test
-  void a_waiting_registration_does_not_mistake_a_reused_session_id_for_its_own()
+  void a_client_that_waits_for_an_ephemeral_key_does_not_mistake_a_reused_session_id_for_its_own()
       throws IOException {
     put("a", "kept");
     keepThisState(Tool.RESTORE);
@@ -240,8 +243,8 @@ class StructuresAfterRestoreTest {
   }
 
   /**
-   * Stops all members, and lets the tool write a new data directory. Then starts only member a, on
-   * that directory.
+   * Stops all members, and writes a new data directory by a restore or a recovery. Then starts only
+   * member a, on that directory.
    */
   private void rollBack(Tool tool) throws IOException {
     MEMBERS.stream()

@@ -294,7 +294,7 @@ final class ThrowingCodeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"restore", "useVersion"})
-  void a_member_stops_applying_when_a_restore_throws(String method) {
+  void a_member_stops_applying_when_restoring_a_snapshot_throws(String method) {
     propose("something to write");
     snapshot();
     group.cluster.elapse(Duration.ofMillis(100)); // gives the member time to compact its log
@@ -369,7 +369,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_members_state_is_left_out_of_the_comparison_if_hashing_it_throws() {
+  void no_member_reports_diverged_states_if_hashing_the_state_throws() {
     broken.add("hashOfState");
     group.cluster.on(
         "a",
@@ -427,7 +427,7 @@ final class ThrowingCodeTest {
 
   @ParameterizedTest
   @MethodSource("throwables")
-  void a_listener_that_throws_still_receives_later_events(Throwable throwable) {
+  void a_group_event_listener_that_throws_still_receives_later_events(Throwable throwable) {
     thrown = throwable;
     broken.add("listener");
     List<GroupEvent> told = new ArrayList<>();
@@ -441,6 +441,7 @@ final class ThrowingCodeTest {
                       told.add(event);
                       enter("listener");
                     }));
-    group.cluster.await("the members and the leader", TIMEOUT, () -> told.size() >= 2);
+    group.cluster.await(
+        "the events about the members and the leader", TIMEOUT, () -> told.size() >= 2);
   }
 }

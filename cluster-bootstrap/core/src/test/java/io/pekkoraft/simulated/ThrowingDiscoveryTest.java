@@ -28,7 +28,10 @@ class ThrowingDiscoveryTest {
       pekko-raft.addresses { from = discovery, discovery.service-name = members }
       """;
 
-  /** The first two lookups throw, and later ones read the configuration. */
+  /**
+   * A discovery method whose first two lookups throw. Later lookups return the endpoints from the
+   * configuration.
+   */
   public static final class ThrowsAtFirst extends ServiceDiscovery {
     private final ExtendedActorSystem system;
     private int lookups;

@@ -20,7 +20,7 @@ class TimeoutChangeTest {
   private static final String LONG = "pekko-raft.election-timeout = 3 s";
 
   @Test
-  void one_process_acts_at_a_time_while_the_timeout_is_lowered() {
+  void at_most_one_process_holds_the_lease_while_the_timeout_is_lowered() {
     Invoicing shop = new Invoicing(1, 0, LONG);
     String home = shop.awaitHost();
     shop.lead(home);
@@ -32,7 +32,7 @@ class TimeoutChangeTest {
   }
 
   @Test
-  void one_process_acts_at_a_time_while_the_timeout_is_raised() {
+  void at_most_one_process_holds_the_lease_while_the_timeout_is_raised() {
     Invoicing shop = new Invoicing(1, 0, SHORT);
     String first = shop.awaitHost();
     restart(shop, first, LONG);

@@ -115,7 +115,7 @@ final class UnwritableStateTest {
 
   /**
    * With b down, the repairing command cannot be committed without c. Member c must therefore catch
-   * up from the last good snapshot and the log after it.
+   * up before the repair, from the last good snapshot and the log after it.
    */
   @ParameterizedTest
   @CsvSource({"2000", "1"})

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A watch delivers every change or ends with an error. The process d has no member. */
+/** A watch delivers every change or ends with an error. The process d is a remote client. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class WatchTest {
@@ -180,7 +180,7 @@ class WatchTest {
     String leader = leader();
     RaftMap<String> busy = at(leader).map("busy", Codec.text());
     List<CompletionStage<?>> writes = new ArrayList<>();
-    for (int i = 0; i < 11; i++) { // all at once, so that no watcher can read in between
+    for (int i = 0; i < 11; i++) { // sent together, so that no watcher can read between the writes
       RaftMap.Step<String> step = busy.step();
       for (int key = 0; key < 1000; key++) {
         step.put("k" + key, "v");
@@ -220,7 +220,7 @@ class WatchTest {
         leader, system -> config(leader).watch("", failure.epoch(), failure.revision(), watcher));
     awaitValues(watcher, "first", "second");
     cluster.heal();
-    awaitValues(plain, "first", "second"); // a watcher without failure handling resumes by itself
+    awaitValues(plain, "first", "second"); // without a failed() method, the watch resumes by itself
     cluster.elapse(Duration.ofSeconds(2));
     assertThat(watcher.values).containsExactly("first", "second");
   }
@@ -331,7 +331,9 @@ class WatchTest {
     cluster.elapse(Duration.ofSeconds(2));
     assertThat(watcher.values).containsExactly("first");
     assertThat(plain.isForgotten)
-        .as("forgotten() must not be called, because it would start another watch")
+        .as(
+            "forgotten() must not be called, because an application would react by starting another"
+                + " watch")
         .isFalse();
     assertThat(cancelled.failures).isEmpty();
   }
@@ -374,7 +376,7 @@ class WatchTest {
     MEMBERS.forEach(cluster::crash);
     MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());
     MEMBERS.forEach(cluster::start);
-    for (int i = 0; i < newWrites; i++) { // 40 writes take the new log past the old revision
+    for (int i = 0; i < newWrites; i++) { // 40 writes make the new log longer than the old one
       put("a", "new");
     }
     RaftHolding held = done("a", () -> at("a").lock("l").acquire(LIMIT));

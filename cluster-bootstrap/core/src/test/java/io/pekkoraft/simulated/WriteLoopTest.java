@@ -30,7 +30,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A loop sends so many concurrent writes that a session cannot store all their replies. */
+/**
+ * A loop sends more concurrent writes than the number of replies that the group stores for one
+ * session.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class WriteLoopTest {
@@ -120,7 +123,7 @@ final class WriteLoopTest {
   }
 
   @Test
-  void a_lock_is_kept_while_writes_wait_for_longer_than_the_time_to_live() {
+  void a_lock_is_kept_while_writes_wait_for_longer_than_the_sessions_time_to_live() {
     Duration timeToLive = Duration.ofMillis(1_500);
     RaftStructures own =
         cluster.on(

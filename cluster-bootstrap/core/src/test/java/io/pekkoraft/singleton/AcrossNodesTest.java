@@ -24,7 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Proxies and instances in two actor systems over Artery, without a Cluster. */
+/**
+ * Runs a singleton's proxies and instances in two actor systems, which communicate over Artery
+ * without a Cluster.
+ */
 @Tag("slow")
 class AcrossNodesTest {
   private static final String NAME = "singleton/invoice-numbers";

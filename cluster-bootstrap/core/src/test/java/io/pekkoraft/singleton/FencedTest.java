@@ -158,7 +158,7 @@ public class FencedTest {
 
   @ParameterizedTest
   @MethodSource("isolationLevels")
-  void a_frozen_transaction_neither_delays_the_successor_nor_commits(int level)
+  void an_open_transaction_of_a_frozen_instance_neither_delays_the_successor_nor_commits(int level)
       throws SQLException {
     try (Connection frozen = begin(instance(1), level, 1)) {
       frozen.createStatement().execute("SELECT * FROM pekko_raft_fence"); // takes a DB snapshot
@@ -185,8 +185,8 @@ public class FencedTest {
 
   @ParameterizedTest
   @MethodSource("isolationLevels")
-  void a_stale_or_repeated_claim_does_not_disturb_the_present_instance(int level)
-      throws SQLException {
+  void opening_a_data_source_with_a_stale_or_equal_token_does_not_disturb_the_present_instance(
+      int level) throws SQLException {
     try (Connection present = begin(instance(2), level, 1)) {
       present.createStatement().execute("SELECT * FROM pekko_raft_fence"); // takes a DB snapshot
       assertThatThrownBy(() -> instance(1)).isInstanceOf(StaleTokenException.class);
@@ -219,7 +219,10 @@ public class FencedTest {
     }
   }
 
-  /** A driver may treat {@code setReadOnly} as a hint, and let the transaction write. */
+  /**
+   * A driver may treat {@code setReadOnly} as a hint, and let the transaction write. So the token's
+   * row must be locked even if the connection is read-only.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void the_token_is_locked_between_the_check_and_the_commit(boolean readOnlyHint)

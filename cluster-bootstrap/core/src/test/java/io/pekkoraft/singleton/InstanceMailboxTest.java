@@ -117,7 +117,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void an_instance_that_ignores_the_stop_signal_is_stopped_after_ten_seconds_not_counting_pauses() {
+  void an_instance_that_ignores_the_stop_signal_is_stopped_after_it_has_run_for_ten_more_seconds() {
     startPaused(RaftSingletonActor.of(listener, "one"), 1);
     run(() -> session.hold(NAME, 1));
     run(() -> session.offered(NAME).handOver(1));
@@ -182,7 +182,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void the_stop_message_follows_a_burst_that_the_proxy_has_not_forwarded_yet() {
+  void the_stop_message_is_delivered_after_messages_that_the_proxy_has_not_forwarded_yet() {
     session.hold(NAME, 1);
     ActorRef<Object> proxy =
         startPaused(RaftSingletonActor.of(listener, "one").withStopMessage("stop"), 1);
@@ -195,7 +195,7 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void the_successor_of_a_lost_instance_gets_its_whole_backlog_before_later_messages() {
+  void the_successor_gets_the_whole_backlog_of_a_lost_instance_before_later_messages() {
     ActorRef<Object> proxy = startPaused(RaftSingletonActor.of(listener, "one"), 1);
     run(() -> IntStream.range(0, 2000).forEach(proxy::tell));
     run(() -> session.located(NAME, Optional.empty()));

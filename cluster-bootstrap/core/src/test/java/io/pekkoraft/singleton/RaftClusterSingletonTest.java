@@ -86,7 +86,7 @@ class RaftClusterSingletonTest {
   }
 
   @Test
-  void pekkos_init_starts_a_raft_singleton() throws Exception {
+  void pekkos_cluster_singleton_init_method_starts_a_raft_singleton() throws Exception {
     ActorRef<String> proxy =
         ClusterSingleton.get(system)
             .init(
@@ -170,8 +170,8 @@ class RaftClusterSingletonTest {
   }
 
   /**
-   * Pekko does not officially support replacing {@code ClusterSingleton}, so this test detects
-   * whether a new Pekko version changes the classes involved.
+   * Pekko does not officially support replacing {@code ClusterSingleton}, so this test fails if a
+   * new Pekko version changes the classes on which the replacement depends.
    */
   @Test
   void pekkos_singleton_classes_have_the_expected_methods_and_fields() {

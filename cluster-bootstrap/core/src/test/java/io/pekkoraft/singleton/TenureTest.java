@@ -66,7 +66,10 @@ class TenureTest {
     kit.shutdownTestKit();
   }
 
-  /** Returns a behavior that reports each message with its token, and stops only on "stop". */
+  /**
+   * Returns a behavior that reports each message together with the instance's token, and stops only
+   * on "stop".
+   */
   private Behavior<String> instance(FencingToken token) {
     return Behaviors.setup(
         context -> {
@@ -262,7 +265,7 @@ class TenureTest {
     proxy.tell("two");
     await(() -> assertThat(status().kept()).isEqualTo(2));
     heard.expectNoMessage(SHORT);
-    session.hold(NAME, 7); // The instance must notice this without a call of resumed().
+    session.hold(NAME, 7); // The instance must notice its valid lease without a call of resumed().
     heard.expectMessage("7 one");
     heard.expectMessage("7 two");
     await(() -> assertThat(status().paused()).isFalse());
@@ -345,12 +348,13 @@ class TenureTest {
     nine.expectMessage("two");
     session.located(NAME, Optional.empty());
     proxy.tell("three");
-    session.located(NAME, Optional.of(at(seven, 7))); // as if the group had been formed again
+    session.located(
+        NAME, Optional.of(at(seven, 7))); // A token can be lower after the group was formed again.
     seven.expectMessage("three");
   }
 
   @Test
-  void the_proxy_does_not_go_back_to_a_local_instance_that_has_ended() throws Exception {
+  void the_proxy_ignores_the_location_of_a_local_instance_that_has_ended() throws Exception {
     Location seven = assign(7);
     session.located(NAME, Optional.of(seven));
     proxy.tell("stop");

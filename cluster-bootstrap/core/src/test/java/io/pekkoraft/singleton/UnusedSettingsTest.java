@@ -34,7 +34,7 @@ class UnusedSettingsTest {
         "pekko.actor.deployment.\"/singletonManager*/*\".dispatcher = mine",
         "pekko.actor.deployment.\"/singletonProxy*\".dispatcher = mine"
       })
-  void an_unused_setting_is_reported_once_by_raft_singleton_init_and_by_the_cluster_singleton_setup(
+  void an_unused_setting_is_reported_once_for_both_raft_singleton_and_raft_cluster_singleton(
       String line) {
     Config config = load("include classpath(\"pekko-raft-cluster.conf\")\n" + line);
 
@@ -44,7 +44,7 @@ class UnusedSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"min-nr-of-members = 3", "role.backend.min-nr-of-members = 2"})
-  void the_cluster_singleton_setup_does_not_report_min_nr_of_members_as_unused(String line) {
+  void raft_cluster_singleton_does_not_report_min_nr_of_members_as_unused(String line) {
     Config config = load("pekko.cluster." + line);
 
     assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS))
@@ -74,7 +74,7 @@ class UnusedSettingsTest {
   }
 
   @Test
-  void settings_made_in_code_are_reported() {
+  void unused_settings_made_in_code_are_reported() {
     Config config = load("");
     ClusterSingletonSettings given =
         pekkos(load("pekko.cluster.singleton-proxy.singleton-identification-interval = 4s"))

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Compares where and when an instance starts, for each {@link Form} of singleton. The tests run in
- * order and share their clusters, which start with one node and grow.
+ * Compares where and when an instance starts with Pekko's singleton and with ours. {@link Form}
+ * lists the variants that are compared, and each has its own cluster. The tests run in order and
+ * share their clusters, which start with one node and grow.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -44,7 +45,7 @@ class PlacementContractIT {
 
   @Test
   @Order(1)
-  void the_group_places_the_raft_singleton_and_the_cluster_places_pekkos_singleton() {
+  void the_coordination_group_places_the_raft_singleton_and_the_cluster_places_pekkos_singleton() {
     List<String> names = List.of("first", "second", "third");
     Function<FormCluster, Integer> starts =
         c -> names.stream().mapToInt(name -> c.singleton(name).instances()).sum();

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the tests of the three contract interfaces, which compare Pekko's singleton with ours. They
- * share their three-node clusters, because these are slow to start.
+ * Runs the tests of the three contract interfaces, which compare Pekko's singleton with ours. All
+ * tests share the same three-node clusters, because a cluster is slow to start.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -15,7 +15,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 
-/** The example of {@code docs/singleton.md} with Jackson, on three simulated processes. */
+/**
+ * Runs the example of {@code docs/singleton.md} on three simulated processes, which serialize their
+ * messages with Jackson.
+ */
 class BillingTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -14,7 +14,7 @@ class ShownDiffTest {
   private static final Path HERE = Path.of("src/test/java/io/pekkoraft/singleton/example");
 
   @Test
-  void the_documentation_shows_what_is_compiled() throws IOException {
+  void the_diff_in_the_documentation_matches_the_compiled_examples() throws IOException {
     List<String> before = Files.readAllLines(HERE.resolve("WithClusterSingleton.java"));
     List<String> after = Files.readAllLines(HERE.resolve("WithRaftSingleton.java"));
     List<String> diff = diff();

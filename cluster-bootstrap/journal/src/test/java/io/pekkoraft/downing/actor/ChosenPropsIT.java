@@ -40,8 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
 /**
- * Entities and singletons keep their configured mailboxes and dispatchers, although the downing
- * provider wraps their mailboxes to pause them when the node has no lease.
+ * The downing provider wraps the mailboxes of entities and singletons, so that it can pause these
+ * actors when the node has no lease. The actors must still get their configured mailboxes and
+ * dispatchers.
  */
 @Tag("slow")
 @Tag("pekko-internals")
@@ -113,8 +114,8 @@ class ChosenPropsIT {
   }
 
   /**
-   * The remember-entities store and the classic entity need a deque-based mailbox, and the mailbox
-   * for typed entities is not deque-based.
+   * The remember-entities store and the classic entity use a stash, so they need a deque-based
+   * mailbox. They must not get the mailbox for typed entities, which is not deque-based.
    */
   @Test
   void remembered_and_classic_entities_get_the_mailboxes_that_they_require() {
@@ -148,8 +149,8 @@ class ChosenPropsIT {
   }
 
   /**
-   * The shard coordinator takes no lease of its own. Only its gated mailbox keeps it from acting on
-   * stale state: that mailbox pauses when the node's lease expires.
+   * The shard coordinator takes no lease of its own. Its gated mailbox holds back all messages when
+   * the node's lease expires, and nothing else keeps the coordinator from acting on stale state.
    */
   @Test
   void the_shard_coordinator_has_a_gated_mailbox() {

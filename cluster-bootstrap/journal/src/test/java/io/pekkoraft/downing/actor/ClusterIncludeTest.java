@@ -40,7 +40,7 @@ class ClusterIncludeTest {
   }
 
   @Test
-  void included_settings_are_listed_unless_the_application_overrides_them() {
+  void a_setting_is_reported_as_coming_from_the_include_unless_the_application_overrides_it() {
     String store = "pekko.cluster.sharding.remember-entities-store = ";
     assertThat(SettingOrigins.included(load(INCLUDE))).contains(store + "eventsourced");
     assertThat(SettingOrigins.included(load(INCLUDE + store + "eventsourced")))
@@ -49,7 +49,8 @@ class ClusterIncludeTest {
   }
 
   @Test
-  void a_logger_setting_that_the_include_overrides_is_listed() {
+  void
+      the_loggers_are_reported_as_coming_from_the_include_if_it_overrides_the_applications_value() {
     assertThat(SettingOrigins.included(load("pekko.loggers = [mine]\n" + INCLUDE)))
         .contains("pekko.loggers = [io.pekkoraft.cluster.RemotingLogger]");
   }
@@ -92,14 +93,14 @@ class ClusterIncludeTest {
 
   @ParameterizedTest
   @CsvSource({"'', 1", "pekko-raft.downing.stop-after = 45 s, 45"})
-  void stop_after_of_an_older_member_is_derived_from_this_nodes_configuration(
+  void a_node_derives_from_its_own_configuration_which_stop_after_an_older_release_would_use(
       String setting, long seconds) {
     DowningSettings settings = Objects.requireNonNull(DowningSettings.of(load(INCLUDE + setting)));
     assertThat(settings.times().olderStopAfterNanos()).isEqualTo(seconds * 1_000_000_000);
   }
 
   @Test
-  void resolver_settings_are_listed_as_unused_only_with_the_raft_downing_provider() {
+  void split_brain_resolver_settings_are_listed_as_unused_only_with_the_raft_downing_provider() {
     String margin = "pekko.cluster.down-removal-margin";
     String chosen = INCLUDE + margin + " = 1 m\n";
     assertThat(GateCheck.unusedResolverSettings(load(chosen))).containsExactly(margin);
@@ -110,7 +111,7 @@ class ClusterIncludeTest {
   }
 
   @Test
-  void no_shard_coordinator_inherits_a_lease() {
+  void no_shard_coordinator_inherits_the_use_lease_setting_of_singletons() {
     assertThat(load(INCLUDE).entrySet())
         .filteredOn(entry -> entry.getKey().endsWith("coordinator-singleton.use-lease"))
         .extracting(entry -> entry.getValue().unwrapped())

@@ -110,9 +110,9 @@ class DowningIT {
 
   /**
    * {@code Gate.stopWork} stops the actors that depend on the node's lease. This must include a
-   * singleton in a handover, although Pekko's singleton manager releases its lease as soon as the
-   * handover begins. A singleton that is configured without a lease must keep running, because its
-   * manager would not restart it.
+   * singleton in a handover, although Pekko's singleton manager releases the singleton's lease as
+   * soon as the handover begins. A singleton that is configured without a lease must keep running,
+   * because its manager would not restart it if it were stopped.
    */
   @Test
   @Tag("slow")
@@ -156,8 +156,9 @@ class DowningIT {
   @Tag("pekko-internals")
   void a_node_that_shuts_down_alone_waits_neither_for_others_nor_for_its_shard_coordinators() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
-      // The removal margin is an hour here. The others can take over sooner only because the
-      // leaving node announces that it has stopped its work.
+      // With this stop-after setting, the others would wait an hour before they take over a removed
+      // node's work. They take over sooner only because the leaving node announces that it has
+      // stopped its work.
       nodes.startAll(
           3,
           INCLUDE
@@ -280,7 +281,7 @@ class DowningIT {
   @Test
   @Tag("extended")
   @Tag("pekko-internals")
-  void a_partial_cut_and_a_quarantine_each_expel_one_non_voter() {
+  void a_non_voter_is_expelled_after_a_partial_cut_and_another_after_a_quarantine() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(5, INCLUDE + "pekko-raft.lane.enabled = on");
       nodes.untilIs(State.RUNNING, 0, 1, 2, 3, 4);
@@ -304,8 +305,8 @@ class DowningIT {
   }
 
   /**
-   * Without the quarantine, a shard coordinator would replicate its state to the terminating node,
-   * and wait for an answer.
+   * The downed node terminates. Without the quarantine, a shard coordinator would still replicate
+   * its state to that node, and wait for an answer that never comes.
    */
   @Test
   @Tag("extended")
@@ -319,10 +320,10 @@ class DowningIT {
   }
 
   /**
-   * Without pekko-raft's direct connections, all messages go through Pekko's remoting, so an early
-   * quarantine would keep the node from learning of its expulsion. Pekko quarantines the node
-   * anyway when it removes the node. If the node has not learned of its expulsion by then, it
-   * terminates by itself.
+   * Without pekko-raft's direct connections, all messages go through Pekko's remoting. Quarantining
+   * an expelled node before it is downed would then keep the node from learning of its expulsion.
+   * Pekko quarantines the node anyway when it removes the node. If the node has not learned of its
+   * expulsion by then, it terminates by itself.
    */
   @Test
   @Tag("extended")
@@ -374,7 +375,7 @@ class DowningIT {
 
   @Test
   @Tag("extended")
-  void a_second_cluster_runs_nothing_and_ends() {
+  void a_node_that_forms_a_second_cluster_runs_no_entities_and_terminates() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(3, INCLUDE);
 
@@ -452,7 +453,8 @@ class DowningIT {
   @Test
   @Tag("extended")
   void a_running_cluster_switches_from_the_split_brain_resolver() {
-    // Restarts have to be further apart than down-removal-margin, so shorten that margin from 20 s.
+    // The migration requires a pause longer than down-removal-margin between two restarts. The test
+    // shortens that margin from 20 s to avoid the wait.
     String resolver =
         "pekko.cluster.downing-provider-class ="
             + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\n"

@@ -139,7 +139,7 @@ class FullStopIT {
   }
 
   @Test
-  void a_prepared_shutdown_does_not_wait_for_the_singleton_because_pekko_does_not_stop_it() {
+  void after_prepare_for_full_cluster_shutdown_a_node_leaves_without_waiting_for_its_singleton() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(1, INCLUDE + nodes.members(0) + EXITING + " = 1 h");
       Cluster cluster = Cluster.get(nodes.get(0));

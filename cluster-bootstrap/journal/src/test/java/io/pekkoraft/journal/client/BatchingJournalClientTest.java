@@ -116,7 +116,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void opens_and_writes_are_sent_as_one_command_when_their_burst_ends() {
+  void open_and_write_requests_are_sent_as_one_command_when_their_burst_ends() {
     Caller caller = in(group.leader());
     caller.call(c -> c.open("burst|first"));
     List<Runnable> burst = new ArrayList<>();
@@ -262,7 +262,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_recovery_fences_the_earlier_writer_unless_fencing_is_off() {
+  void the_recovery_of_an_entity_fences_its_earlier_writer_unless_fencing_is_off() {
     Caller first = in("a");
     first.call(c -> c.open("moved").thenCompose(n -> write(c, "moved", 1)));
     assertThat(in("b").<Long>call(c -> c.open("moved"))).isEqualTo(1);
@@ -280,7 +280,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_full_write_queue_does_not_keep_a_query_from_advancing_the_clock() {
+  void a_request_to_advance_the_journals_clock_succeeds_although_the_write_queue_is_full() {
     Caller caller =
         group
         .new Caller(

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A waiting live query wakes up when its topic is written to or the epoch changes. */
+/**
+ * A waiting live query wakes up when an event that it selects is written, or when the epoch
+ * changes.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class NewsAcrossRestoreTest {

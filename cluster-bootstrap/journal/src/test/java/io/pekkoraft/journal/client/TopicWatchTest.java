@@ -116,7 +116,7 @@ class TopicWatchTest {
   }
 
   @Test
-  void a_query_is_woken_if_more_topics_were_written_than_a_member_can_remember() {
+  void a_query_is_woken_if_more_ids_and_tags_were_written_than_a_member_can_remember() {
     Waits waits = new Waits();
     waits.add("forgotten", Topic.eventsOf("many"), waits.read());
 

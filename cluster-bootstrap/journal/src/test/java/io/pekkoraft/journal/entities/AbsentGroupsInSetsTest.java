@@ -76,7 +76,7 @@ class AbsentGroupsInSetsTest {
   }
 
   @Test
-  void a_group_that_does_not_run_keeps_its_last_backup_and_a_deleted_one_does_not() {
+  void new_sets_keep_the_last_backup_of_a_stopped_group_but_not_of_a_deleted_group() {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.config(schedule(backups, "1 s")))) {
       ApplicationCluster cluster = entities.cluster();
@@ -166,7 +166,8 @@ class AbsentGroupsInSetsTest {
   }
 
   @Test
-  void a_group_created_after_the_restored_set_is_not_expected_in_later_sets() throws IOException {
+  void after_a_restore_new_sets_omit_a_group_that_was_created_after_the_restored_backup()
+      throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);

@@ -181,7 +181,7 @@ class BackupCutTest {
     }
   }
 
-  // --- faults in each step
+  // --- faults in each step of a backup
 
   private record Write(String group, long index) {}
 
@@ -222,7 +222,7 @@ class BackupCutTest {
     LEADER_HANDS_OVER
   }
 
-  /** Node a writes, node b drives the backup, and node c leads one partition. */
+  /** Node a writes, node b is the backup's driver, and node c leads one partition. */
   @ParameterizedTest
   @EnumSource
   void a_set_holds_a_prefix_of_the_writes_no_matter_when_a_fault_occurs(Fault fault)
@@ -407,7 +407,8 @@ class BackupCutTest {
   }
 
   @Test
-  void a_failed_run_does_not_delete_the_set_that_another_run_is_writing() throws IOException {
+  void a_failed_backup_run_does_not_delete_the_set_that_another_run_is_writing()
+      throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       entities.awaitReady("a");

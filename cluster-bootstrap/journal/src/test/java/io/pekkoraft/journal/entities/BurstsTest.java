@@ -9,13 +9,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Requests that are queued in the plug-in's mailbox share a single round trip. */
+/**
+ * Writes that are queued in the mailbox of the journal plug-in are sent to the group as a single
+ * command.
+ */
 @Tag("slow")
 class BurstsTest {
   private static final String PLUGIN = "pekko.persistence.dispatchers.default-plugin-dispatcher";
 
   /**
-   * Imitates a pinned dispatcher, which the simulation lacks, by draining the mailbox in one go.
+   * The simulation has no pinned dispatcher. This setting imitates one: it lets the plug-in handle
+   * all messages in its mailbox in one go.
    */
   private static final String AS_IF_PINNED = PLUGIN + ".throughput = 1000";
 

@@ -111,7 +111,10 @@ class ClientWithLaggingMemberTest {
                     .runForeach(event -> seen.incrementAndGet(), system));
   }
 
-  /** The follower gets heartbeats but no further entries, as during a long snapshot transfer. */
+  /**
+   * Makes one follower lag: it gets heartbeats but no further entries, as during a long snapshot
+   * transfer.
+   */
   private void letOneFollowerLag() {
     String lagging = cluster.others(entities.leader(), CLIENT).get(0);
     cluster

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every process keeps writing to the same two entities, a diary and a note, under random faults.
+ * Every process keeps writing to the same two entities under random faults. The {@link Diary} is
+ * event-sourced, and the {@link Note} has a durable state.
  */
 @Tag("sweep")
 class CompetingWritersTest {

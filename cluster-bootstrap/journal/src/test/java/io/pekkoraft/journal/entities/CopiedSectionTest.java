@@ -64,7 +64,7 @@ class CopiedSectionTest {
   }
 
   @Test
-  void a_copy_that_keeps_the_group_works() {
+  void a_copy_that_names_the_original_group_works() {
     try (SimulatedEntities entities = start(JOURNAL + "\n" + SNAPSHOTS)) {
       ApplicationCluster cluster = entities.cluster();
       ClassicEntity entity = cluster.on("a", ClassicEntity::new);

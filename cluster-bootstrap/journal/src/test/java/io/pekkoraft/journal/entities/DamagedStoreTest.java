@@ -26,7 +26,8 @@ class DamagedStoreTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void damage_that_nobody_reads_is_found_and_repaired(boolean leads) throws IOException {
+  void damage_is_found_and_repaired_even_if_no_entity_reads_the_damaged_data(boolean leads)
+      throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(FOR_AN_HOUR))) {
       entities.await(entities.diary("a", "1").append("x"));
       String name = leads ? entities.leader() : entities.cluster().others(entities.leader()).get(0);

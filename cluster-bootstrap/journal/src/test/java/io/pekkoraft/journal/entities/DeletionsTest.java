@@ -26,8 +26,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests large deletions of events, and deletions by an instance that another has replaced. A large
- * deletion hides the events at once, and removes their keys from the store in the background.
+ * Tests large deletions of events. Also tests deletions by an entity's old instance, which was
+ * fenced when a new instance recovered. A large deletion hides the events at once, and removes
+ * their keys from the store in the background.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -101,7 +102,8 @@ class DeletionsTest {
 
   @Test
   void a_purge_waits_until_the_keys_of_a_large_deletion_are_removed() {
-    ClassicEntity entity = withLongHistory(12); // so the removal is the purge's slowest step
+    ClassicEntity entity =
+        withLongHistory(12); // so many events that removing their keys is the purge's slowest step
     entity.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
     entity.expect(cluster, "deleted");
     assertThat(isRemoving()).isTrue();

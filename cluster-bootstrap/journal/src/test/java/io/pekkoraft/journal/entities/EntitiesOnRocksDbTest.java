@@ -206,7 +206,8 @@ class EntitiesOnRocksDbTest {
 
       Note note = new Note(leader, "1");
       await(note.append(text));
-      readFromOwnMember(leader); // the member may be a follower now, and must apply the write first
+      readFromOwnMember(
+          leader); // the member may be a follower now, so wait until it has applied the write
       await(member(leader).snapshot(LIMIT));
       damage(store, ".sst");
       assertThat(await(note.append("!"))).isEqualTo(text + "!"); // reads the damaged table
@@ -234,8 +235,9 @@ class EntitiesOnRocksDbTest {
       new Random(1).nextBytes(noise);
       String text = HexFormat.of().formatHex(noise);
       for (String id : List.of("a", "b", "c", "newest")) {
-        // Each table file gets three diaries, and the middle one is damaged below. The outer two
-        // are padding, so that lookups of other ids do not read the damaged block.
+        // Each table file gets three diaries. The test later damages the file in the middle, which
+        // hits the second diary. The first and last diary are padding, so that lookups of other ids
+        // do not read the damaged block.
         for (String part : List.of("0", "1", "2")) {
           await(new Diary(ready(nodes.get(0)), id + part).append(text));
         }
@@ -250,7 +252,7 @@ class EntitiesOnRocksDbTest {
           flipInTheMiddle(
               all.filter(file -> file.toFile().length() > noise.length).sorted().toList().get(i));
         }
-        systems.kill(names.get(i)); // empties its cache
+        systems.kill(names.get(i)); // the restart empties RocksDB's cache
       }
       nodes.clear();
       names.forEach(name -> nodes.add(systems.start(name, PATIENT)));

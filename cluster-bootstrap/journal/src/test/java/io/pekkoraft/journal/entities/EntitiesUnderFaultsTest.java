@@ -64,7 +64,7 @@ class EntitiesUnderFaultsTest {
   }
 
   @Test
-  void a_recovery_fences_the_earlier_writer_before_the_new_one_has_written() {
+  void an_entitys_recovery_fences_its_earlier_instance_even_before_the_new_instance_has_written() {
     Diary first = entities.diary("a", "1");
     entities.await(first.append("one"));
     Diary second = entities.diary("b", "1");

@@ -103,7 +103,10 @@ class ErasureOnRocksDbTest {
     }
   }
 
-  /** Grows the store, because members with a large store retain more log for lagging peers. */
+  /**
+   * Grows the store, because members with a large store retain more of their log for lagging peers.
+   * The erasure must remove the data from that retained log too.
+   */
   private static void makeLarge(ActorSystem<?> system) {
     Random random = new Random(1);
     byte[] noise = new byte[600_000];

@@ -164,8 +164,8 @@ class ErasureTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Diary|1", "Diary|without events"})
-  void an_interrupted_snapshot_is_erased_and_a_retry_does_not_report_its_id_as_unknown(String id)
-      throws IOException {
+  void a_partly_saved_snapshot_is_erased_and_a_second_erasure_does_not_report_the_id_as_unknown(
+      String id) throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
       ApplicationCluster cluster = entities.cluster();
       entities.await(entities.diary("a", "1").append("first"));

@@ -66,7 +66,8 @@ class FailingSerializerTest {
 
   @ParameterizedTest
   @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-  void the_node_is_reported_but_stays_ready(boolean isDurableState, boolean failsInRecovery) {
+  void the_node_reports_its_failing_entities_but_stays_ready(
+      boolean isDurableState, boolean failsInRecovery) {
     if (failsInRecovery) {
       IDS.forEach(id -> entities.await(append("a", id, isDurableState)));
     }
@@ -91,7 +92,7 @@ class FailingSerializerTest {
   }
 
   @Test
-  void only_lasting_and_recent_failures_of_several_entities_count() {
+  void failures_are_reported_only_if_they_are_recent_and_lasting_and_affect_several_entities() {
     entities.awaitReady("c");
     IDS.forEach(id -> append("c", id, false));
     cluster.elapse(Duration.ofSeconds(6));

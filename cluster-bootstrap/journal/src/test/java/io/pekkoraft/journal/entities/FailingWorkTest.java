@@ -152,7 +152,7 @@ class FailingWorkTest {
   }
 
   @Test
-  void a_failed_read_does_not_start_the_clock_of_a_journal_that_awaits_an_import() {
+  void the_trial_requests_after_a_failed_read_do_not_advance_the_clock_of_an_empty_journal() {
     long before = lastStamp();
     hangReads();
     failAt("a");
@@ -162,7 +162,7 @@ class FailingWorkTest {
   }
 
   @Test
-  void an_import_can_resume_after_its_lock_has_refused_a_read() {
+  void waiting_for_the_journal_still_succeeds_after_an_imports_lock_has_refused_a_read() {
     JournalClient client = client("a");
     var lock = new MigrationOperation.ChangeLock(0, MigrationLock.Mode.IMPORT, "source");
     entities.await(cluster.on("a", system -> client.migrate(lock)));
@@ -185,7 +185,10 @@ class FailingWorkTest {
     cluster.elapse(Duration.ofSeconds(3));
     failAt("a");
     JournalClient client = client("a");
-    var unused = cluster.on("a", system -> client.open("x".repeat(100_000))); // starts a trial
+    var unused =
+        cluster.on(
+            "a",
+            system -> client.open("x".repeat(100_000))); // fails, and so starts the trial requests
     cluster.elapse(Duration.ofSeconds(4));
     assertThat(health("a").ready()).isTrue();
     assertThat(health("a").reason()).contains("refuses writes");

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the metrics and the status for backup sets that {@code raft backup} fetches. */
+/**
+ * Tests how the metrics and the journal's status report the backups that {@code raft backup} has
+ * fetched. Each run of that command writes a set, which holds one backup of each group.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FetchedBackupsTest {
@@ -94,7 +97,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void the_status_shows_the_last_set_by_default_even_on_a_node_that_missed_it() {
+  void with_default_settings_even_a_node_that_was_down_during_the_last_backup_shows_its_time() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -104,7 +107,7 @@ class FetchedBackupsTest {
       BackupSet missed = tools.set("a", backups);
       cluster.start("c");
       entities.awaitReady("c");
-      // A simulated node answers admin requests only after its extension is loaded.
+      // A simulated node answers admin requests only after its JournalAdmin extension is loaded.
       cluster.names().forEach(id -> cluster.on(id, JournalAdmin::get));
       assertThat(lastBackup(entities, "c")).contains(missed.time());
     }

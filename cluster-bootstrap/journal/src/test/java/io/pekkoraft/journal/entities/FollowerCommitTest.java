@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A follower confirms its entities' events before the leader knows that they are committed. It can
- * do so because its own copy and the leader's copy form a majority.
+ * A follower confirms the events of its own node's entities before the leader knows that these
+ * events are committed. It can do so because, with three members, its own copy and the leader's
+ * copy form a majority.
  */
 @Tag("slow")
 class FollowerCommitTest {

@@ -127,8 +127,8 @@ class FullJournalTest {
   }
 
   /**
-   * The files that RocksDB has rewritten keep their disk space until the member commits its store,
-   * which means that it takes a snapshot.
+   * A member commits its store by taking a snapshot. This frees disk space, because the old files
+   * that RocksDB's compaction has replaced are kept until the next commit.
    */
   @Test
   void an_idle_member_commits_its_store_whenever_its_free_space_has_halved() {

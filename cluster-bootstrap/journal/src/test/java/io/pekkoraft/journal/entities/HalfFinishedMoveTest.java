@@ -100,7 +100,8 @@ class HalfFinishedMoveTest {
         REDIRECTED + "ticket.class = 2, \"a b\".class = [first], seat.class = \"no/such class\"",
         "pekko-raft.journal.enabled = on, pekko.persistence.journal.plugin = jdbc-journal"
       })
-  void a_finished_migration_and_a_deliberate_use_of_both_journals_get_no_warning(String settings) {
+  void neither_a_finished_migration_nor_a_deliberate_use_of_both_journals_causes_a_warning(
+      String settings) {
     assertThat(warnings(settings)).isEmpty();
   }
 }

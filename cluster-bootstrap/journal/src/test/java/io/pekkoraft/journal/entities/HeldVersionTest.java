@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeldVersionTest {
   @ParameterizedTest
   @ValueSource(strings = {"all", "3"})
-  void the_journal_keeps_version_1_while_without_features_lists_journal_2(String replicas) {
+  void the_journal_keeps_version_1_while_the_without_features_setting_lists_journal_2(
+      String replicas) {
     var kit =
         SimulatedEntities.KIT.config(
             "pekko-raft { without-features = [journal-2], journal.replicas = " + replicas + " }");
@@ -24,8 +25,8 @@ class HeldVersionTest {
       assertThat(held.status().version()).isEqualTo(1);
       assertThat(held.members()).anyMatch(line -> line.contains("without-features"));
 
-      // Only a and b drop the setting. Member c keeps it, but must switch to version 2 all the
-      // same.
+      // Only a and b drop the setting. Member c keeps it, but the setting only stops a leader from
+      // raising the version. So c must follow the others to version 2.
       for (String id : cluster.names()) {
         cluster.crash(id);
       }

@@ -131,8 +131,8 @@ class InterruptedJournalFormingTest {
   }
 
   /**
-   * The new node d is not ready until the placement group exists. Before that, it cannot tell
-   * whether it is new or has lost its disk.
+   * The new node d is not ready until the placement group exists, because until then d cannot tell
+   * whether it is a new node or a member that has lost its disk.
    */
   @Test
   void placement_can_be_turned_on_together_with_a_longer_member_list() {
