@@ -86,7 +86,7 @@ public final class RaftCounter {
       return replace(expected, value, timeout);
     }
     // An absent key also means 0, so try "if absent" and then "if 0". This order is safe because
-    // the key can be created between the two steps, but never removed.
+    // other counter operations can create the key between the two steps, but never remove it.
     long deadlineNanos = structures.deadlineNanos(timeout);
     return map.step()
         .ifAbsent(name)

@@ -199,8 +199,7 @@ public final class RaftHolding {
             .propose(Layout.command(release), timeout)
             .thenApply(
                 outcome -> {
-                  if (Refusal.SESSION_ENDED.isCauseOf(
-                      outcome)) { // the session's end freed the grant
+                  if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // its end freed the grant
                     return new TypedOutcome.Answered<>(0, Done.done());
                   }
                   if (!(outcome instanceof Outcome.Committed)) {
