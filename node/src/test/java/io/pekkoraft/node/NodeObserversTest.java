@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 class NodeObserversTest {
 
   /**
-   * If {@link ObserverPair} did not forward an event to its two observers, the event would not even
-   * be logged.
+   * {@link ObserverPair} must forward every event to its two observers. One of them writes the log
+   * lines, so an event that is not forwarded would not even be logged.
    */
   @Test
   void the_combined_observer_overrides_every_method() throws NoSuchMethodException {

@@ -45,7 +45,7 @@ class FlightRecorderTest {
   }
 
   @Test
-  void a_record_shrinks_and_grows_with_the_number_of_members_and_keeps_the_newest_messages() {
+  void a_record_keeps_the_newest_messages_and_has_less_room_while_the_process_has_more_members() {
     var unused = addMembers(4);
     send(10_000);
     assertHasNewest(8192);

@@ -137,7 +137,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void a_cycle_of_final_fields_hides_no_difference() {
+  void a_difference_is_found_even_if_the_state_has_a_cycle_of_final_fields() {
     assertThat(found(new Two(parentOfOne(), 1L), new Two(parentOfOne(), 1)))
         .startsWith("Box.item.right is a java.lang.Long");
   }

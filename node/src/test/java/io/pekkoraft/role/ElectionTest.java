@@ -81,8 +81,9 @@ class ElectionTest {
   }
 
   /**
-   * A rival that gets no replies, or reaches no majority, keeps asking for pre-votes for ever. A
-   * member that always yielded to it would never be elected.
+   * A rival is another member that asks for pre-votes at the same time. A rival that gets no
+   * replies, or reaches no majority, keeps asking for ever. A member that always yielded to it
+   * would never be elected.
    */
   @Test
   void a_member_does_not_give_way_again_to_a_rival_that_has_not_won() {
@@ -189,7 +190,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_grant_of_another_round_or_term_does_not_count() {
+  void a_pre_vote_granted_for_another_round_or_term_does_not_count() {
     RoleUnderTest node = preCandidate();
     long old = round(node);
     node.elapse(2_000);
@@ -289,7 +290,7 @@ class ElectionTest {
   // --- votes
 
   @Test
-  void a_vote_is_refused_until_the_candidate_has_answered_the_voters_check_for_a_stale_disk() {
+  void a_restarted_voter_refuses_its_vote_until_the_candidate_has_answered_its_stale_disk_check() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(2_000);
     node.from(B, new VoteRequest(6, AHEAD, 0));
@@ -358,7 +359,7 @@ class ElectionTest {
   void a_late_heartbeat_tick_counts_as_at_most_two_intervals() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.beat(5);
-    leader.elapse(3_000); // the leader is paused, so replies may be queued behind the timer
+    leader.elapse(3_000); // after a pause, the tick may be handled before waiting replies
     leader.forgetSent();
     leader.beat(1);
     assertThat(leader.sent()).anyMatch(Heartbeat.class::isInstance);

@@ -19,8 +19,8 @@ class FeatureTest {
   private final RoleUnderTest leader = RoleUnderTest.leader(1);
 
   /**
-   * Lets follower B report a result hash that differs from the leader's. Returns the result hashes
-   * in the leader's next heartbeat to B.
+   * Lets follower B report a hash of its command results that differs from the leader's hash.
+   * Returns the result hashes in the leader's next heartbeat to B.
    */
   private List<Integer> resultsSentTo(long bootId, long features) {
     Header header = new Header(GROUP, B, 1, bootId, A, 1, RoleUnderTest.OWN_BOOT_ID, features);
@@ -53,7 +53,7 @@ class FeatureTest {
   }
 
   @Test
-  void a_disabled_feature_is_not_in_the_set() {
+  void a_disabled_feature_is_left_out_of_the_feature_bits() {
     assertThat(Feature.RESULTS.isIn(Feature.ALL)).isTrue();
     assertThat(Feature.RESULTS.isIn(Feature.allBut(List.of("results", "of-another-version"))))
         .isFalse();

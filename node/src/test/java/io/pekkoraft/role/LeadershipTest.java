@@ -18,7 +18,10 @@ import java.util.Objects;
 import org.apache.pekko.actor.typed.PostStop;
 import org.junit.jupiter.api.Test;
 
-/** Tests the leader's lease (thesis 6.4.1). With a drift bound of 10 %, it lasts 818 ms. */
+/**
+ * Tests the leader's lease (thesis 6.4.1). With an election timeout of 1000 ms and a clock drift
+ * bound of 10 %, the lease lasts 818 ms.
+ */
 public class LeadershipTest {
   public static Leadership leadership(RoleUnderTest leader) {
     return Objects.requireNonNull(leader.ports.leadership());

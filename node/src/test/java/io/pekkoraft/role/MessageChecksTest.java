@@ -193,7 +193,10 @@ class MessageChecksTest {
     node.from(C, new VoteRequest(8, new LogPosition(9, 9), 0));
     assertThat(node.lastTo(C, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
 
-    node.from(B, new VoteRequest(8, new LogPosition(9, 9), 0)); // b was the last leader
+    node.from(
+        B,
+        new VoteRequest(
+            8, new LogPosition(9, 9), 0)); // stickiness does not apply to b, the last leader
     node.persistAll();
     assertThat(node.lastTo(B, VoteReply.class)).isEqualTo(new VoteReply(8, VoteVerdict.GRANT));
   }
@@ -202,7 +205,7 @@ class MessageChecksTest {
   void a_leader_refuses_votes_until_it_steps_down() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.greeted();
-    leader.elapse(3_000); // the leader is paused, so replies may be queued behind the request
+    leader.elapse(3_000); // after a pause, a vote request may be handled before waiting replies
     leader.from(B, new VoteRequest(9, new LogPosition(9, 9), 0));
     assertThat(leader.lastTo(B, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(leader.kind()).isEqualTo(RaftStatus.Role.LEADER);
@@ -244,7 +247,7 @@ class MessageChecksTest {
   }
 
   @Test
-  void a_pre_vote_refusal_carries_the_real_term_and_the_receiver_adopts_it() {
+  void a_pre_vote_refusal_carries_the_voters_current_term_and_its_receiver_adopts_that_term() {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.elapse(5_000);
     node.from(B, new PreVoteRequest(3, 3, new LogPosition(9, 9)));
@@ -259,7 +262,7 @@ class MessageChecksTest {
   // --- term
 
   @Test
-  void an_older_leader_is_told_the_newer_term() { // Raft 5.1
+  void the_leader_of_an_older_term_is_told_the_newer_term() { // Raft 5.1
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.from(B, new Heartbeat(4, 2, 7, 0));
     assertThat(node.lastTo(B, HeartbeatReply.class)).isEqualTo(new HeartbeatReply(5, 7, 0, 0));

@@ -25,8 +25,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the outcomes of client requests. A refused request never takes effect, and a result belongs
- * to the request's own entry.
+ * Tests the outcomes of client requests. A refused request never takes effect, and a request only
+ * ever gets the result of its own log entry.
  */
 public class OutcomeTest {
 
@@ -265,7 +265,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_handler_that_throws_sends_and_writes_nothing() {
+  void a_member_whose_handler_throws_fails_without_sending_or_writing_anything() {
     RoleUnderTest node = RoleUnderTest.follower(1, terms(1));
     node.from(B, new Heartbeat(1, 0, 0, 0));
     node.forgetSent();

@@ -104,7 +104,7 @@ public final class RoleUnderTest {
   public RoleUnderTest recover(List<LogBatch> batches) {
     Founded founded = new Founded(GROUP, A, 1, configuration);
     deliver(new NodeCommand.Recovered(new RecoveredLog(founded, null, batches, false)));
-    forgetSent(); // drops the messages that begin the stale disk check
+    forgetSent(); // drops the messages that a member sends to its peers at each start
     return this;
   }
 

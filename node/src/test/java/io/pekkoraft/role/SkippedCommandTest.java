@@ -54,7 +54,7 @@ class SkippedCommandTest {
     assertThat(before.isOver()).isTrue();
 
     leader.deliver(new NodeCommand.Applied(0));
-    leader.deliver(new NodeCommand.Applied(2)); // in the current term, but not caught up
+    leader.deliver(new NodeCommand.Applied(2)); // entry 2 is of this term; the log ends at 4
     assertThat(leader.ports.leadership()).isNull();
     leader.deliver(new NodeCommand.Applied(4));
     assertThat(leadership(leader).term()).isEqualTo(2);
@@ -62,7 +62,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void the_lease_waits_for_the_restore_even_if_nothing_was_applied_after_the_snapshot() {
+  void the_lease_is_withheld_until_the_snapshot_is_restored_even_if_nothing_was_applied_after_it() {
     RoleUnderTest leader = leading();
     leader.deliver(new NodeCommand.SnapshotTaken(2, "snapshot-2", 10, "hash-2"));
     OutcomeTest.propose(leader, 1);
@@ -108,7 +108,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void a_rollback_waits_for_the_outstanding_reports_of_the_state_machine() {
+  void a_rollback_waits_until_the_state_machine_has_applied_the_entries_that_it_was_given() {
     RoleUnderTest node = applying();
     appendSkip(node, 4);
     assertThat(node.ports.restored).isEmpty();

@@ -85,13 +85,13 @@ class SnapshotOnDemandTest {
   }
 
   @Test
-  void a_refused_request_gets_the_reason() {
+  void a_request_that_gets_no_snapshot_is_told_the_reason() {
     apply(3);
     ask(true);
     node.deliver(new SnapshotNotTaken(new IOException("no space left")));
     assertThat(answers).containsExactly("no space left");
 
-    ask(true); // waits for the retry delay
+    ask(true); // this request waits until the failed snapshot is retried
     assertThat(answers).hasSize(1);
     node.elapse(10_000);
     node.fire(Timeout.HEARTBEAT);

@@ -61,7 +61,7 @@ class SnapshotWindowTest {
   /** Elects a leader whose log starts after entry 4. The log of follower b ends at entry 1. */
   @BeforeEach
   void lead() {
-    leader.features = 0; // otherwise b would be told to fetch the snapshot
+    leader.features = 0; // so the leader sends the snapshot, instead of having b fetch it
     leader.recover(List.of(new LogBatch(new HardState(2, null), SNAPSHOT, 0, List.of())));
     leader.win().persistAll();
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
@@ -116,7 +116,7 @@ class SnapshotWindowTest {
     long has = sent.get(0).offset();
     answer(sent.get(1), has); // the first part was lost
     assertThat(parts()).first().isEqualTo(has);
-    answer(sent.get(2), has); // reports the same gap again
+    answer(sent.get(2), has); // reports the same lost part again
     assertThat(parts()).isEmpty();
   }
 

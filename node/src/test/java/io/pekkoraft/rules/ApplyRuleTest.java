@@ -14,14 +14,15 @@ class ApplyRuleTest {
   }
 
   @Test
-  void a_command_waits_while_its_skip_entry_is_uncommitted() {
+  void a_command_is_not_applied_while_the_entry_that_skips_it_is_uncommitted() {
     List<LogEntry> skips = List.of(skip(5, 3));
     assertThat(ApplyRule.decide(skips, 0, 4, 1, 1).through()).isEqualTo(2);
     assertThat(ApplyRule.decide(skips, 0, 5, 1, 1)).isEqualTo(new ApplyRule.Verdict(false, 5, 0));
   }
 
   @Test
-  void a_command_waits_if_another_waiting_command_lies_between_it_and_its_skip_entry() {
+  void
+      a_skipped_command_waits_while_its_skip_entry_is_blocked_by_a_command_with_an_uncommitted_skip() {
     List<LogEntry> skips = List.of(skip(4, 2), skip(5, 3));
     assertThat(ApplyRule.decide(skips, 0, 4, 0, 0).through()).isEqualTo(1);
   }

@@ -31,9 +31,9 @@ class AutopilotRuleTest {
   private static final Seen HEALTHY = new Seen(0, 3600 * SECOND, 0, false);
 
   /**
-   * Parses observations. {@code c-600} means that c has been silent for 600 s, and {@code c=5} that
-   * it has been stable for 5 s. {@code c*2} means that c was given the leadership twice, and {@code
-   * c!} that it gave the leadership away.
+   * Parses the leader's observations of the members. {@code c-600} means that c has been silent for
+   * 600 s, and {@code c=5} that it has been stable for 5 s. {@code c*2} means that c was given the
+   * leadership twice, and {@code c!} that it gave the leadership away.
    */
   private static Map<NodeId, Seen> seen(String text) {
     Map<NodeId, Seen> seen = new HashMap<>();

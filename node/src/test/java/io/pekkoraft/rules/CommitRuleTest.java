@@ -20,7 +20,7 @@ class CommitRuleTest {
    * overwritten, as in (d).
    */
   @Test
-  void an_entry_of_an_earlier_term_is_not_committed_by_counting() {
+  void an_entry_of_an_earlier_term_is_not_committed_by_counting_its_copies() {
     NodeState leader = state(4, 1, 2);
     leader.commitTo(1);
     assertThat(decide(leader, 2, 2, 1)).isEqualTo(1);
@@ -38,7 +38,7 @@ class CommitRuleTest {
   }
 
   @Test
-  void the_leaders_own_copy_is_not_needed() { // thesis 10.2.1
+  void an_entry_can_be_committed_without_the_leaders_own_copy() { // thesis 10.2.1
     assertThat(decide(state(1, 1, 1), 0, 2, 2)).isEqualTo(2);
   }
 }

@@ -226,7 +226,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void a_newcomer_that_lags_does_not_vote() {
+  void a_new_member_becomes_a_voter_only_when_it_has_caught_up() {
     NodeState leader = leader(voters("abc"));
     change(leader, new Configuration(members("abc"), members("d")));
     waits(
@@ -297,7 +297,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void witnesses_alone_never_form_a_majority() {
+  void a_change_is_refused_if_witnesses_alone_would_form_a_majority_during_it() {
     List<Member> voters = new ArrayList<>(members("abc"));
     voters.add(new Member(NodeId.of("v"), 1, "pekko://v", true));
     voters.add(new Member(NodeId.of("w"), 1, "pekko://w", true));

@@ -8,7 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests leader stickiness and the lease that depends on it, including clock values that overflow.
+ * Tests leader stickiness and the lease that depends on it. Some cases use clock values that
+ * overflow.
  */
 class TimeRulesTest {
   private static final NodeId A = NodeId.of("a");
@@ -22,7 +23,7 @@ class TimeRulesTest {
     assertThat(StickinessRule.permits(B, A, until, others, until)).isTrue();
     assertThat(StickinessRule.permits(B, null, until, others, until - 1)).isFalse();
     assertThat(StickinessRule.permits(A, A, until, others, until - 1))
-        .isTrue(); // the leader itself
+        .isTrue(); // the candidate is the last leader
     assertThat(StickinessRule.permits(A, A, until, others, others - 1)).isFalse();
   }
 

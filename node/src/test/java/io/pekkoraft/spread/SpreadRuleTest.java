@@ -18,9 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests {@link SpreadRule}, which spreads the leaders of many groups evenly over the processes.
- * Simulated processes apply the rule until none of them proposes to move a leadership. Each process
- * sees only its own groups.
+ * Tests {@link SpreadRule}, which spreads the leaders of many groups evenly over the processes. A
+ * process's share is the number of groups that it would lead if they were spread evenly. Simulated
+ * processes apply the rule until none of them proposes to move a leadership. Each process sees only
+ * its own groups.
  */
 @Tag("sweep")
 class SpreadRuleTest {
@@ -126,7 +127,7 @@ class SpreadRuleTest {
   }
 
   @Test
-  void a_speculative_move_to_the_same_target_is_made_only_once() {
+  void a_move_that_is_only_a_guess_is_not_repeated_for_the_same_target() {
     NodeId a = NodeId.of("a");
     List<SpreadRule.GroupView> groups =
         Stream.of("b", "c")

@@ -16,8 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RaftLogTest {
 
   /**
-   * Appends, truncates, unloads and drops entries at random. The seed decides whether the batches
-   * are small or large, and whether the entries lack their payloads, as they do on a witness.
+   * At random, appends entries, truncates the log's end, drops its start, and unloads payloads from
+   * the heap. The seed decides whether the batches are small or large, and whether the entries lack
+   * their payloads, as they do on a witness.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})

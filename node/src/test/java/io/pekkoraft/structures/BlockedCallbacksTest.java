@@ -101,7 +101,8 @@ class BlockedCallbacksTest {
   }
 
   @Test
-  void a_blocked_loss_callback_delays_neither_other_callbacks_nor_closing_the_session() {
+  void
+      a_callback_that_blocks_when_a_lock_is_lost_delays_neither_other_callbacks_nor_session_close() {
     Group group = new Group();
     RaftStructures structures = RaftStructures.of(kit.system(), group, Duration.ofMinutes(10));
     RaftHolding first = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();
@@ -173,7 +174,7 @@ class BlockedCallbacksTest {
   }
 
   @Test
-  void closed_structures_are_unregistered_from_the_shutdown() {
+  void closed_structures_are_no_longer_registered_for_the_shutdown_of_the_actor_system() {
     RaftStructures structures = RaftStructures.of(kit.system(), new Group(), LIMIT);
     assertThat(structures.lock("a").acquire(LIMIT)).succeedsWithin(LIMIT);
     assertThat(StructuresShutdown.of(kit.system()).instances()).contains(structures);

@@ -28,7 +28,7 @@ class ClaimsTest {
   }
 
   @Test
-  void a_different_number_of_permits_is_rejected_while_there_are_holders() {
+  void a_request_with_a_different_number_of_permits_is_refused_while_the_lock_has_holders() {
     log.inVersion(2);
     log.acquire(1, "a", 1, Duration.ZERO);
     log.restart();
@@ -40,7 +40,7 @@ class ClaimsTest {
   }
 
   @Test
-  void a_repeated_request_never_shortens_a_grant_or_a_wait() {
+  void a_repeated_request_never_shortens_the_time_to_live_of_a_lock_or_the_time_to_wait_for_it() {
     log.inVersion(2);
     acquire("a", 60, 0);
     acquire("b", 60, 90);
@@ -76,8 +76,9 @@ class ClaimsTest {
   }
 
   /**
-   * Members that run the first release do not know this command, and may still apply the same log.
-   * All members must therefore refuse it in the same way.
+   * Members that run the library's first version do not know the command that frees a lock by its
+   * token, and they may still apply the same log. All members must therefore refuse that command in
+   * the same way.
    */
   @Test
   void version_1_refuses_a_release_with_a_token_as_an_unknown_command() {
@@ -87,7 +88,7 @@ class ClaimsTest {
     assertThat(status("a")).isEqualTo(Status.HELD);
   }
 
-  /** The encoding is stored in logs and must not change. The patterns skip the checksum. */
+  /** The encoding is stored in logs and must not change. The patterns accept any checksum. */
   @Test
   void a_release_has_the_documented_bytes() {
     HexFormat hex = HexFormat.of();

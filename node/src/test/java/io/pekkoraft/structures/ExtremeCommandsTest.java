@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that no command to the structures can stop a member. A command that stopped one member
- * would stop them all, and would stop them again after each restart.
+ * Tests that no command to the structures can crash a member. A command that crashed one member
+ * would crash them all, and would do so again after each restart.
  */
 @Tag("slow")
 class ExtremeCommandsTest {
@@ -58,7 +58,8 @@ class ExtremeCommandsTest {
   }
 
   @Test
-  void a_failed_update_returns_a_value_only_if_it_has_one_condition_and_a_session() {
+  void
+      a_failed_update_returns_the_keys_value_only_if_it_has_one_condition_and_is_sent_in_a_session() {
     Log log = withLargeKey(2);
     assertThat(log.apply(7, Layout.command(failsOn("large", 100))).length).isLessThan(2_000);
     assertThat(log.apply(0, Layout.command(failsOn("large", 1))).length).isLessThan(100);

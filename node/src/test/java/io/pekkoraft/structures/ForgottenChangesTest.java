@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests {@link ForgottenChanges}, which records for each map how far its changes have been dropped
- * from the history that watchers read.
+ * Tests {@link ForgottenChanges}, which records for each map the revision of its latest dropped
+ * change. Watchers read a bounded history of changes, from which the oldest ones are dropped.
  */
 class ForgottenChangesTest {
   private final ForgottenChanges forgotten = new ForgottenChanges();
@@ -23,7 +23,7 @@ class ForgottenChangesTest {
   }
 
   @Test
-  void an_evicted_map_still_counts_as_having_dropped_changes() {
+  void a_map_whose_record_was_evicted_still_counts_as_having_dropped_changes() {
     forgotten.dropped("busy/a", 1);
     forgotten.dropped("quiet/a", 2);
     forgotten.dropped("busy/a", 3);

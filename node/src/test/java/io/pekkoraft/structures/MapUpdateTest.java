@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 class MapUpdateTest {
 
-  /** Records whether a concurrent reader would have found each key just before its put. */
+  /**
+   * Records at each put whether the key was present just before, as a concurrent reader would have
+   * seen it.
+   */
   private static final class ObservedCopy extends ConcurrentHashMap<String, String> {
     private static final long serialVersionUID = 1;
 
@@ -24,7 +27,8 @@ class MapUpdateTest {
   }
 
   @Test
-  void a_new_listing_never_temporarily_removes_a_key_that_still_exists() {
+  void
+      applying_a_full_list_of_entries_to_a_copy_never_temporarily_removes_a_key_that_still_exists() {
     ObservedCopy copy = new ObservedCopy();
     copy.putAll(Map.of("stays", "old", "gone", "old"));
     List<RaftEntry<String>> listed = List.of(new RaftEntry<>("stays", "new", 7));

@@ -22,7 +22,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how long a process may rely on its session. */
+/**
+ * Tests the lease on a session, which says how long a process may assume that its session is still
+ * open.
+ */
 class SessionLeaseTest {
   private static final Duration TIME_TO_LIVE = Duration.ofMinutes(10);
 
@@ -98,8 +101,8 @@ class SessionLeaseTest {
   }
 
   /**
-   * The holder of a lock may have stopped its work when the lease lapsed. If the lease resumed,
-   * that holder would never release the lock.
+   * The holder of a lock may have given up its work when the lease lapsed. If the lease became
+   * valid again, the session would keep the lock, and that holder would never release it.
    */
   @Test
   void a_lapsed_lease_is_lost_even_if_the_group_has_kept_the_session() {

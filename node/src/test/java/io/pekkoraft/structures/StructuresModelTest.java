@@ -84,7 +84,10 @@ class StructuresModelTest {
     }
   }
 
-  /** The modelled lock has one permit, which the first claim in the list holds. */
+  /**
+   * Requests the lock. In the model, a claim is a request for the lock. The first claim in the list
+   * holds the lock, and the others wait.
+   */
   private void acquire(long session, String owner, long wait) {
     log.acquire(session, owner, 1, SECOND.multipliedBy(wait));
     Claim present = null;

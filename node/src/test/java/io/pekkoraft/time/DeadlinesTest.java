@@ -32,7 +32,7 @@ class DeadlinesTest {
   }
 
   @Test
-  void an_unlimited_timeout_expires_at_shutdown() {
+  void an_unlimited_timeout_expires_when_the_actor_system_shuts_down() {
     ActorTestKit kit = ActorTestKit.create();
     CompletableFuture<String> future = after(kit, ChronoUnit.FOREVER.getDuration());
     kit.shutdownTestKit();

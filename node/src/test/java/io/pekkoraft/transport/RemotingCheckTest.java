@@ -86,7 +86,7 @@ class RemotingCheckTest {
   }
 
   @Test
-  void a_low_limit_on_uncommitted_bytes_lowers_the_default_command_limit() {
+  void a_low_limit_on_uncommitted_bytes_lowers_the_default_size_limit_for_commands() {
     checkSettings("pekko-raft.max-uncommitted-bytes = 512 KiB", 512 << 10);
     checkSettings("pekko-raft.max-uncommitted-bytes = 2 MiB", 1028 << 10);
   }

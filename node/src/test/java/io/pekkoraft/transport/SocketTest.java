@@ -46,7 +46,7 @@ class SocketTest {
   }
 
   @Test
-  void a_peer_of_the_first_version_gets_a_frame_for_each_message() {
+  void a_peer_with_protocol_version_1_gets_a_separate_frame_for_each_message() {
     send(1, List.of("a", "b"));
     assertThat(frames).containsExactly(List.of("a"), List.of("b"));
   }

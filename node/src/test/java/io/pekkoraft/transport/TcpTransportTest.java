@@ -60,7 +60,7 @@ class TcpTransportTest {
     network.elapse(PATIENCE);
     assertThat(a.transport().refuses(address)).isTrue();
 
-    network.cut("a", "b"); // as if b's address had vanished
+    network.cut("a", "b"); // as if the address of process b had vanished
     network.elapse(10 * PATIENCE);
     assertThat(a.transport().refuses(address)).isTrue();
     assertThat(a.transport().bootId(address)).isZero();
@@ -85,7 +85,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_refused_connection_is_not_reported_unless_the_peer_closed_the_previous_one() {
+  void a_peer_is_not_reported_as_refusing_unless_it_closed_the_previous_connection() {
     a.kept.add("b");
     connect();
     network.cut("a", "b");
@@ -182,12 +182,12 @@ class TcpTransportTest {
     b.end(true);
     network.elapse(5 * PATIENCE);
     assertThat(a.isOpen("b")).isFalse();
-    network.elapse(8 * PATIENCE); // process a waits this long for a late answer
+    network.elapse(8 * PATIENCE); // the connection stays open this long, for a late answer
     assertThat(network.connections()).isZero();
   }
 
   @Test
-  void a_close_is_reported_when_the_peer_exits_but_not_for_a_duplicate_connection() {
+  void a_closed_connection_is_reported_when_the_peer_exits_but_not_when_it_was_only_a_duplicate() {
     b.say("a", "crosses");
     connect();
     talk(10 * PATIENCE);
@@ -262,7 +262,7 @@ class TcpTransportTest {
 
   @Test
   void a_local_pause_does_not_make_peers_time_out() {
-    // The machine with both processes is suspended.
+    // Both processes pause, as if the machine that runs them were suspended.
     connect();
     talk(PATIENCE);
     a.say("b", "the last");
@@ -297,7 +297,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_failed_attempt_is_not_reported_if_the_old_connection_recovers() {
+  void a_failed_attempt_to_reconnect_is_not_reported_if_the_old_connection_recovers() {
     connect();
     network.congest(3 * PATIENCE / 2);
     talk(10 * PATIENCE);
@@ -355,7 +355,9 @@ class TcpTransportTest {
 
   // --- incoming handshakes
 
-  /** Connects with the given handshake bytes, and records the replies and the close. */
+  /**
+   * Connects with the given handshake bytes, and records the replies and the end of the connection.
+   */
   private static final class RawClient implements Connection.Listener {
     private final byte[] greeting;
     private final List<String> answers = new ArrayList<>();
@@ -459,7 +461,7 @@ class TcpTransportTest {
   // --- outgoing handshakes
 
   @Test
-  void an_unanswered_handshake_times_out_and_the_address_is_requested_again() {
+  void an_unanswered_handshake_times_out_and_the_peer_is_asked_again_for_its_listen_address() {
     connect();
     b.end(false);
     b = new VirtualProcess(network, "b");

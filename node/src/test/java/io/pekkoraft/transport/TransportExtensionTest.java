@@ -180,7 +180,8 @@ class TransportExtensionTest {
   }
 
   @Test
-  void the_description_explains_why_only_artery_reaches_a_process() throws IOException {
+  void the_description_of_a_peers_connection_says_why_only_artery_reaches_that_peer()
+      throws IOException {
     String unreachable =
         "pekko-raft { lane { port = %d, bind-port = %d }, election-timeout = 100 ms }";
     ActorSystem<Void> a = start(0, unreachable.formatted(freePort(), freePort()));
@@ -198,7 +199,7 @@ class TransportExtensionTest {
   }
 
   @Test
-  void the_description_reports_a_disabled_tcp_transport_at_either_end() {
+  void the_description_of_a_peers_connection_reports_a_disabled_tcp_transport_at_either_end() {
     ActorSystem<Void> a = start(0, "pekko-raft.election-timeout = 100 ms");
     ActorSystem<Void> b = start(0, "pekko-raft.lane.enabled = off");
     Transport.open(b, null);

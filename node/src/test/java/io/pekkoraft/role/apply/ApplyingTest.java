@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 class ApplyingTest {
 
   /**
-   * Passing the whole log as one batch could delay the leader's heartbeats long enough to cause an
-   * election. It would also keep a second copy of a slow state machine's backlog in memory.
+   * Passing the whole log to the state machine as one batch could delay the leader's heartbeats
+   * long enough to cause an election. It would also keep a second copy of a slow state machine's
+   * backlog in memory.
    */
   @Test
   void a_long_committed_log_is_passed_to_the_state_machine_in_bounded_batches() {

@@ -22,8 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that a follower in a group of the journal defers applying committed entries in order to
- * batch them, unless a request waits for them.
+ * Tests that a follower of a journal partition delays committed entries, so that it can apply them
+ * in batches. An entry is not delayed if a request waits for it.
  */
 class DeferredApplyingTest {
   private final List<LogEntry> log = new ArrayList<>();
@@ -69,7 +69,7 @@ class DeferredApplyingTest {
   }
 
   @Test
-  void many_or_large_entries_do_not_wait() {
+  void many_entries_or_a_large_one_are_applied_without_waiting_for_a_heartbeat() {
     for (int i = 0; i < 33; i++) {
       commit(1);
     }

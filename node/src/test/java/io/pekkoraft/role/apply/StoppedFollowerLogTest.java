@@ -25,8 +25,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the log of a follower whose state machine has failed. The log's heap limit allows 16
- * entries with their commands, or 216 entries whose commands are only on disk.
+ * Tests the log of a follower whose state machine has failed. The log's heap limit has room for 16
+ * entries if their commands are in the heap, or for 216 entries if their commands are only on disk.
  */
 class StoppedFollowerLogTest {
   private static final int COMMAND = 1000;
@@ -106,8 +106,8 @@ class StoppedFollowerLogTest {
   }
 
   /**
-   * The other members may have failed at the same command. The entry that skips that command may
-   * then need this member's acknowledgement to be committed.
+   * If no member can offer a snapshot, all members may have failed at the same command. Committing
+   * the entry that skips that command may then require this follower's acknowledgement.
    */
   @Test
   void a_follower_without_a_snapshot_source_accepts_all_entries() {

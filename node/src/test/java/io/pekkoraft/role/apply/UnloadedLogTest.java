@@ -101,7 +101,8 @@ class UnloadedLogTest {
   }
 
   @Test
-  void the_snapshot_waits_three_times_as_long_while_another_member_needs_the_log() {
+  void
+      the_log_grows_three_times_as_much_before_a_snapshot_while_another_member_needs_its_entries() {
     startWith(1);
     node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 0));
     apply(2, 33);
@@ -167,7 +168,7 @@ class UnloadedLogTest {
     node.elapse(1000);
     node.from(C, new AppendEntries(1, RoleUnderTest.slice(log, 2, 3), 2, node.ports.now, 0));
     node.fire(Timeout.ELECTION);
-    assertThat(node.ports.snapshotsHurry()).as("for an entry that has just come").isFalse();
+    assertThat(node.ports.snapshotsHurry()).as("for an entry that has only just arrived").isFalse();
   }
 
   @Test
@@ -247,7 +248,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void the_state_is_rolled_back_only_once_if_a_later_skip_needs_a_peers_snapshot() {
+  void a_second_skip_that_needs_a_peers_snapshot_causes_no_second_rollback() {
     put(11, LogEntry.Kind.SKIP, skipOf(10));
     put(12, LogEntry.Kind.SKIP, skipOf(1));
     startWith(1);

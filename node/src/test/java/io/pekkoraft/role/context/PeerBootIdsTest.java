@@ -22,7 +22,7 @@ class PeerBootIdsTest {
   private final RoleUnderTest node = RoleUnderTest.follower(1, terms(1));
 
   @Test
-  void a_late_message_from_an_earlier_run_does_not_lock_out_the_current_run() {
+  void a_peers_current_boot_id_is_used_again_after_a_late_message_from_its_earlier_run() {
     node.restart(B, 200);
     node.from(B, new Heartbeat(1, 0, 1, 0));
     node.restart(B, 100); // a delayed message from an earlier, unknown run
@@ -42,7 +42,7 @@ class PeerBootIdsTest {
   }
 
   @Test
-  void delays_below_thirty_seconds_are_not_taken_for_a_duplicate_process() {
+  void two_alternating_boot_ids_are_reported_as_a_duplicate_process_only_after_thirty_seconds() {
     hear(100);
     for (int i = 0; i < 4; i++) {
       node.elapse(1_000);

@@ -54,7 +54,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void a_duration_is_promised_only_once_it_is_on_disk() {
+  void a_follower_promises_a_duration_only_after_it_has_stored_that_duration_on_disk() {
     RoleUnderTest node = restarted(0);
     hear(node, SHORT);
     assertThat(promised(node)).isZero();
@@ -114,7 +114,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void each_differing_timeout_raises_one_alarm_with_advice() {
+  void each_election_timeout_that_differs_from_the_local_one_raises_one_alarm_with_advice() {
     RoleUnderTest node = restarted(LONG);
     hear(node, LONG);
     hear(node, LONG);
@@ -144,7 +144,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void the_successor_knows_how_long_earlier_leases_may_last() {
+  void after_a_transfer_the_new_leader_knows_how_long_earlier_leases_may_last() {
     RoleUnderTest node = takenOver();
     assertThat(LeadershipTest.leadership(node).earlierLeasesNanos()).isEqualTo(LONG);
     assertThat(node.role().leader()).isEqualTo(A);

@@ -44,7 +44,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests leadership transfer (thesis 3.10), and the rules that keep leases safe during it. Members
- * <em>hold</em> the client requests that arrive during a transfer until its result is known.
+ * <em>hold</em> the client requests that arrive during a transfer: those requests wait until the
+ * transfer's result is known.
  */
 public class LeadershipTransferTest {
   private static final long ID = 7;
@@ -121,7 +122,7 @@ public class LeadershipTransferTest {
     leader.fire(Timeout.HEARTBEAT);
     propose(leader, 8);
     transfer(leader, B, 500);
-    acknowledge(leader, B); // b has the whole log, but that is no majority of five
+    acknowledge(leader, B); // b has the whole log, but too few of the five members do
     assertThat(timeoutsNow(leader)).isEmpty();
     acknowledge(leader, C);
     assertThat(timeoutsNow(leader)).isEmpty(); // a majority also needs the leader's own write
@@ -274,7 +275,7 @@ public class LeadershipTransferTest {
     node.from(B, new AppendEntries(5, slice(terms(1, 5), 2, 2), 0, 15, ID));
     node.from(B, new TimeoutNow(5, ID, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
-    node.from(B, new Heartbeat(5, 0, 20, ID)); // has the same send time as the abort
+    node.from(B, new Heartbeat(5, 0, 20, ID)); // sent at the same time as the abort's heartbeat
     node.from(B, new TimeoutNow(5, ID, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
   }
@@ -429,7 +430,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_failure_aborts_the_transfer_and_refuses_the_held_requests() {
+  void a_leader_whose_storage_fails_aborts_the_transfer_and_refuses_the_held_requests() {
     RoleUnderTest leader = leading();
     List<TransferOutcome> outcomes = transfer(leader, B, 500);
     OutcomeTest.Request request = propose(leader, 8);

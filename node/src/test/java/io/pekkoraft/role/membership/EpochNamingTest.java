@@ -18,7 +18,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a leader writes the epoch to the log, and when effects wait for that entry. */
+/**
+ * Tests when a leader writes the epoch to the log, and when effects wait for that entry. The id of
+ * an effect is derived from the epoch.
+ */
 class EpochNamingTest {
 
   private static final long EARLIER = Feature.allBut(List.of("epochs"));
@@ -83,8 +86,8 @@ class EpochNamingTest {
   }
 
   /**
-   * The silent member may have been stopped for a downgrade to a release that cannot read the
-   * entry.
+   * A member that does not answer may have been stopped for a downgrade, and its older release
+   * could not read an epoch entry.
    */
   @Test
   void a_silent_member_delays_the_first_epoch_entry_but_not_the_effects() {

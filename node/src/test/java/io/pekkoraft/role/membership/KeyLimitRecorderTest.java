@@ -58,8 +58,8 @@ class KeyLimitRecorderTest {
   }
 
   /**
-   * The silent member may have been stopped for a downgrade to a release that cannot read the
-   * entry.
+   * A member that does not answer may have been stopped for a downgrade, and its older release
+   * could not read an entry that sets the limit.
    */
   @Test
   void a_silent_member_delays_only_the_first_limit_entry() {

@@ -103,7 +103,7 @@ class ReadsTest {
     RoleUnderTest leader = leader();
     leader.beat(1);
     Heartbeat before = leader.lastTo(B, Heartbeat.class);
-    Request read = read(leader); // in the same instant
+    Request read = read(leader); // at the same clock time as that heartbeat
     answer(leader, B, before);
     assertThat(leader.ports.queried).isEmpty();
 
@@ -181,7 +181,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_leader_that_hears_no_majority_refuses_with_the_reason() {
+  void a_leader_that_hears_no_majority_refuses_a_read_and_gives_the_reason() {
     RoleUnderTest leader = leader();
     leader.beat(9);
     Request read = read(leader);
@@ -289,7 +289,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_lost_request_is_resent_with_the_same_round_number() {
+  void a_lost_read_index_request_is_resent_with_the_same_round_number() {
     RoleUnderTest node = follower();
     Request read = read(node);
     long round = lastRequest(node).round();
@@ -362,7 +362,7 @@ class ReadsTest {
   }
 
   @Test
-  void learners_do_not_confirm_a_leader() {
+  void replies_of_learners_do_not_confirm_a_read() {
     Configuration members =
         new Configuration(
             RoleUnderTest.configuration("a", "b", "c").voters(),
@@ -446,7 +446,7 @@ class ReadsTest {
     long echo = node.ports.now;
     node.elapse(40);
     node.from(B, new Heartbeat(2, 3, 2, 0, 0, echo - 50 * RoleUnderTest.MILLI));
-    node.elapse(10); // 100 ms in all, or 122 ms with the maximum clock drift
+    node.elapse(10); // the proof is 100 ms old, or 122 ms with the maximum clock drift
 
     Request served = read(node, atMost(123));
     assertThat(node.ports.queried).containsExactly(served);

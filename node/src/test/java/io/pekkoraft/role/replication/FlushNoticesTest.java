@@ -104,7 +104,7 @@ class FlushNoticesTest {
   }
 
   @Test
-  void a_restarted_follower_gets_no_notice_before_its_disk_is_checked() {
+  void a_restarted_follower_gets_no_notice_until_it_is_known_that_its_disk_is_not_an_old_copy() {
     leader.restart(B, 101);
     forward(leader, B);
 
@@ -133,7 +133,10 @@ class FlushNoticesTest {
 
   // --- reads
 
-  /** Sends B a notice for entry 2. Then C asks for a read index, and confirms the leader. */
+  /**
+   * Lets the leader send B a notice for entry 2, so B may have committed that entry. Then C asks
+   * for a read index, and answers the leader's heartbeat.
+   */
   private void readWhileNoticeIsOpen() {
     forward(leader, B);
     leader.persistAll();

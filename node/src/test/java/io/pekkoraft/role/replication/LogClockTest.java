@@ -66,8 +66,8 @@ class LogClockTest {
   }
 
   /**
-   * If a command is appended while log time stands still, its time to live counts from the previous
-   * leader's last log time.
+   * An entry that is appended while log time stands still gets no timestamp. Afterwards, log time
+   * continues from the previous leader's last timestamp.
    */
   @Test
   void log_time_stands_still_until_a_new_leader_has_applied_its_first_entry() {
@@ -89,7 +89,7 @@ class LogClockTest {
   }
 
   @Test
-  void the_leader_appends_one_tick_when_an_expiry_is_due() {
+  void the_leader_appends_one_tick_entry_to_advance_the_log_time_when_an_expiry_is_due() {
     RoleUnderTest leader = caughtUp();
     leader.deliver(new NodeCommand.Applied(2, HOUR, HOUR + 5_000 * MILLI));
     for (int i = 0; i < 10; i++) {

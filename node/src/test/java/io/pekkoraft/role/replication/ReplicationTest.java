@@ -41,7 +41,7 @@ public class ReplicationTest {
     LogEntry[] log = terms(1, 1, 1);
     RoleUnderTest node = RoleUnderTest.follower(1, log);
     node.from(
-        B, new AppendEntries(2, slice(log, 3, 3), 0, 0, 0)); // matches; term 2 not on disk yet
+        B, new AppendEntries(2, slice(log, 3, 3), 0, 0, 0)); // matches, but term 2 is not on disk
     node.from(B, new Heartbeat(2, 0, 1, 0));
     // After a crash now, the node would restart in term 1, and the leader of term 1 could still
     // replace these entries.
@@ -167,7 +167,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_leader_commits_the_entries_that_its_state_machines_store_has_already_applied() {
+  void a_leader_commits_the_entries_that_are_already_included_in_the_state_machines_store() {
     RoleUnderTest leader = RoleUnderTest.leader(2, terms(1, 1, 1));
     long held = leader.state().log().hashAt(2);
     leader.deliver(new NodeCommand.Applied(0, 0, Long.MAX_VALUE, 0, 1, new int[0], 2, held + 1));
@@ -255,7 +255,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void the_leaders_own_disk_counts_like_any_other() {
+  void the_leaders_own_copy_counts_only_when_durable_and_is_not_needed_for_a_majority() {
     RoleUnderTest leader =
         RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c"), 1)
             .win();
@@ -312,7 +312,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_restarted_follower_counts_for_a_commit_only_after_it_has_reported_its_start_number() {
+  void a_restarted_follower_counts_for_a_commit_only_after_it_has_answered_the_stale_disk_check() {
     RoleUnderTest leader = RoleUnderTest.leader(1);
     leader.restart(B, 200);
     leader.from(B, new AppendReply(2, leader.ports.now, true, 0, 1, 0));

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that a leader with a full log postpones its snapshot for a follower that still needs the
- * log.
+ * Tests that a leader with a full log postpones its snapshot while a slow follower still needs the
+ * entries that the snapshot would replace.
  */
 class SlowFollowerTest {
   private static final int COMMAND = 1000;

@@ -48,7 +48,7 @@ class SnapshotTransferTest {
   /** Returns a leader in term 3 whose log starts after entry 4. The log of b ends at entry 1. */
   private static RoleUnderTest sendingToB() {
     RoleUnderTest leader = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
-    leader.features = 0; // otherwise b would be told to fetch the snapshot
+    leader.features = 0; // so the leader sends the snapshot, instead of having b fetch it
     leader.recover(List.of(new LogBatch(new HardState(2, null), snapshot(LOG, 4), 0, List.of())));
     leader.win().persistAll();
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
@@ -144,7 +144,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void a_snapshot_that_is_complete_is_installed_even_under_the_next_leader() {
+  void a_fully_received_snapshot_is_installed_even_if_the_leader_has_changed() {
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(LOG, 0, 1).entries().toArray(LogEntry[]::new));
     node.from(B, new InstallSnapshot(2, snapshot(LOG, 4), 0, new Bytes(new byte[10]), 1, 0));

@@ -14,7 +14,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a command's timings distinguish a slow disk on the leader from slow followers. */
+/**
+ * Tests that the times measured for a command show whether the leader's disk or the followers were
+ * slow.
+ */
 class TimedCommandTest {
   private static final long STEP_NANOS = 1_000_000;
 

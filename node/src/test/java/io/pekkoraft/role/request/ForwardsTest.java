@@ -37,9 +37,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the outcomes of forwarded requests when the leader does not reply. Typically b leads term 2
- * and dies, c leads term 3, and the member under test follows both. The tests tell that member's
- * commands apart by their sizes, 5 and 6 bytes.
+ * Tests the outcomes of forwarded requests when the leader does not reply. In most tests, node b
+ * leads term 2 and dies, and node c then leads term 3. The member under test follows each in turn.
+ * The tests tell that member's commands apart by their sizes, 5 and 6 bytes.
  */
 class ForwardsTest {
 
@@ -209,7 +209,7 @@ class ForwardsTest {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request inDoubt = propose(node, 5);
     OutcomeTest.Request other = propose(node, 6);
-    append(node, C, 3, log(2, 0, 2, 5, 3, 0), 1, 3); // the second entry never came from b
+    append(node, C, 3, log(2, 0, 2, 5, 3, 0), 1, 3); // entry 2 comes from c, without a request id
 
     assertThat(inDoubt.outcomes).singleElement().isInstanceOf(Outcome.Indeterminate.class);
     assertThat(other.outcomes).isEmpty();
@@ -220,7 +220,8 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_is_indeterminate_if_the_leader_did_not_know_the_boot_id() {
+  void
+      a_request_is_indeterminate_if_the_leader_sent_its_entry_without_knowing_the_followers_boot_id() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
     Header known = node.headerFrom(B);
@@ -428,7 +429,7 @@ class ForwardsTest {
     leader.persistAll(); // commits the entry
     leader.beat(1);
     leader.forgetSent();
-    leader.from(B, ReplicationTest.heartbeatReply(2, leader.ports.now, 2, 2)); // b lacks it
+    leader.from(B, ReplicationTest.heartbeatReply(2, leader.ports.now, 2, 2)); // b lacks entry 3
     assertThat(leader.lastTo(B, AppendEntries.class).placed()).containsExactly(new Placed(3, 17));
 
     leader.restart(B, 777);

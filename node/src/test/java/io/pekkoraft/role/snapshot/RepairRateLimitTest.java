@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Tests the rate limit on commands while the log is full and no snapshot can be written. */
+/**
+ * Tests the rate limit that applies while the log is full and no snapshot can be written. A few
+ * commands are still admitted then, because one of them may repair the state.
+ */
 class RepairRateLimitTest {
   private static final long MILLI = 1_000_000;
 

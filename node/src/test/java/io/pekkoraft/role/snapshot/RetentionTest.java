@@ -33,7 +33,7 @@ class RetentionTest {
   }
 
   @Test
-  void the_log_retained_for_one_member_does_not_count_against_the_limit_for_another() {
+  void the_log_retained_for_one_member_does_not_count_against_another_members_limit() {
     retention.needs(NodeId.of("b"), snapshot(10));
     retention.cut(snapshot(20), LIMIT);
     retention.needs(NodeId.of("c"), snapshot(20));
@@ -41,7 +41,7 @@ class RetentionTest {
   }
 
   @Test
-  void space_counts_as_scarce_when_over_half_of_the_limit_is_used_or_the_limit_was_exceeded() {
+  void space_is_scarce_if_over_half_of_the_limit_is_used_or_the_limit_was_recently_exceeded() {
     NodeId member = NodeId.of("b");
     retention.needs(member, snapshot(10));
     retention.cut(snapshot(20), LIMIT / 2);

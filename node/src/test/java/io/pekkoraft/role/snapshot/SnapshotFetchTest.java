@@ -34,8 +34,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how a follower fetches a snapshot from a peer, the <em>source</em>, when the leader orders
- * it to (Raft 7). Each part has 4 bytes, and up to 3 parts are in flight.
+ * Tests how a follower fetches a snapshot from a peer, the <em>source</em>, on the leader's order
+ * (Raft 7). Each part has 4 bytes, and up to 3 parts are in flight.
  */
 class SnapshotFetchTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
@@ -158,7 +158,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_fetch_that_finds_stored_parts_reports_that_it_resumes() {
+  void a_fetch_that_finds_parts_already_on_disk_reports_the_offset_at_which_it_resumes() {
     order(C, 2);
     askedOf(B);
     node.from(B, part(2, 0));
@@ -241,8 +241,8 @@ class SnapshotFetchTest {
   }
 
   /**
-   * Simulates a pause of this process, after which heartbeats arrive before any reply from the
-   * source.
+   * Simulates a pause of the follower's process. After the pause, the leader's heartbeats arrive
+   * before any reply from the source.
    */
   private void pause() {
     node.elapse(10_000);
@@ -299,7 +299,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_source_reports_its_progress() {
+  void a_source_reports_how_many_bytes_of_its_snapshot_it_has_written() {
     RoleUnderTest sender = withSnapshot();
     sender.deliver(new NodeCommand.Applied(4));
     sender.deliver(new SnapshotPartRead(B, SNAPSHOT, 0, new Bytes(new byte[0]))); // read error
@@ -340,8 +340,9 @@ class SnapshotFetchTest {
   }
 
   /**
-   * The snapshot may contain entries from a term that the old leader does not know. That leader
-   * must not take the follower's acknowledgement as proof that its own entries are stored.
+   * The snapshot may contain entries from a newer term, which have replaced entries of the old
+   * leader. That leader must not take the follower's acknowledgement as proof that its own entries
+   * are stored.
    */
   @Test
   void a_snapshot_of_a_newer_term_is_not_acknowledged_to_the_leader_of_an_older_one() {
@@ -403,7 +404,10 @@ class SnapshotFetchTest {
         .containsExactly("snapshot-4", "snapshot-5");
   }
 
-  /** Returns the fetch order that the leader sends to B if C's newest snapshot has this index. */
+  /**
+   * Returns the {@link FetchSnapshot} that the leader sends to B if C's newest snapshot has this
+   * index.
+   */
   private static FetchSnapshot orderWhenCHas(long snapshotIndex) {
     return leaderWhenCHas(snapshotIndex).lastTo(B, FetchSnapshot.class);
   }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests how a member exports its state machine's store as a snapshot for member B. The leader is C.
- * The log budget is smaller than one entry, so the store commits after every entry.
+ * The log budget is smaller than one entry, so the store commits its state to disk after every
+ * entry.
  */
 class StateExportTest {
   private static final LogEntry[] LOG = RoleUnderTest.terms(1, 1, 1, 1);
@@ -60,7 +61,7 @@ class StateExportTest {
   }
 
   @Test
-  void an_export_and_the_log_after_it_are_kept_while_the_store_commits() {
+  void an_exported_snapshot_and_the_log_after_it_are_kept_across_later_commits_of_the_store() {
     commit(1);
     ask();
     node.elapse(AN_HOUR);
@@ -104,7 +105,7 @@ class StateExportTest {
   }
 
   @Test
-  void a_commit_keeps_recent_entries_in_case_a_peer_has_just_begun_an_export() {
+  void recent_entries_are_kept_after_the_store_commits_in_case_a_peer_has_just_begun_an_export() {
     RoleUnderTest roomy = RoleUnderTest.follower(1);
     roomy.from(C, new AppendEntries(1, RoleUnderTest.slice(LOG, 0, 4), 4, 0, 0));
     roomy.persistAll().deliver(new NodeCommand.Applied(4));

@@ -148,7 +148,10 @@ class ArteryStreamsTest {
     }
   }
 
-  /** Artery's connections carry data in one direction only. */
+  /**
+   * Forwards bytes only towards the peer, because each of Artery's connections carries data in one
+   * direction.
+   */
   private long forward(Socket connection) throws IOException {
     int port = artery(peer).bindAddress().address().getPort().orElseThrow();
     try (connection;

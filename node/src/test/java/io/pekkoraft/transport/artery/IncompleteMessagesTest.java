@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a split message is either reassembled correctly or dropped. */
+/** Tests that a message that was split into parts is either reassembled correctly or dropped. */
 class IncompleteMessagesTest {
   private static final int PATIENCE = 100;
 

@@ -8,8 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests when {@link PeerSilence} decides to replace Artery's connections to a silent peer. An
- * <em>attempt</em> is a test connection to the peer's port.
+ * Tests when {@link PeerSilence} decides to replace Artery's connections to a silent peer. A
+ * <em>probe</em> is a message that the peer is expected to answer. An <em>attempt</em> is a test
+ * connection to the peer's port.
  */
 class PeerSilenceTest {
   private final PeerSilence peer = new PeerSilence();
@@ -60,7 +61,7 @@ class PeerSilenceTest {
   }
 
   @Test
-  void an_attempt_started_before_the_partition_healed_does_not_indicate_congestion() {
+  void the_late_failure_of_an_attempt_made_during_a_partition_does_not_prevent_the_reconnect() {
     silence(60, false);
     assertThat(peer.tick()).isEqualTo(Step.TRY_PORT);
     peer.answered();

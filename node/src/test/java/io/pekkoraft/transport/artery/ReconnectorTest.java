@@ -28,7 +28,7 @@ class ReconnectorTest {
           """);
 
   @Test
-  void a_peer_in_untrusted_mode_answers_the_probe() {
+  void a_peer_in_untrusted_mode_answers_the_reconnectors_liveness_probe() {
     ActorTestKit own = ActorTestKit.create("own", UNTRUSTING);
     ActorTestKit peer = ActorTestKit.create("peer", UNTRUSTING);
     try {

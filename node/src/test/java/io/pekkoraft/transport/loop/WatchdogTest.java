@@ -59,7 +59,7 @@ final class WatchdogTest {
   }
 
   @Test
-  void short_delays_do_not_add_up() {
+  void several_short_blockages_do_not_add_up_to_a_log_line() {
     blockFor(Watchdog.PATIENCE);
     blockFor(Watchdog.PATIENCE);
     assertThat(lines()).isEmpty();

@@ -225,7 +225,8 @@ class CertificateRenewalTest {
   }
 
   @Test
-  void the_earliest_expiry_in_a_chain_counts() throws IOException {
+  void the_time_left_for_a_certificate_chain_is_that_of_the_certificate_that_expires_first()
+      throws IOException {
     X509Certificate year = ShownCertificates.of(provider()).get(0);
     install("week");
     CertificateExpiry expiry = expiry(List.of(ShownCertificates.of(provider()).get(0), year));
