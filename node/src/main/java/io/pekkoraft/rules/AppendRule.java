@@ -35,8 +35,9 @@ public final class AppendRule {
   public record Refuse(long index, long term) implements Verdict {}
 
   /**
-   * The leader's log contradicts a committed entry or a chain hash, so one of the logs is corrupt.
-   * The member must stop.
+   * The leader's log contradicts an entry that the follower has committed, or the two logs have
+   * different chain hashes (hashes of all entries up to a position) at the same position. So one of
+   * the logs is corrupt. The member must stop.
    */
   public record Diverged(String reason) implements Verdict {}
 
@@ -87,7 +88,7 @@ public final class AppendRule {
         return new Accept(0, entries.subList(i, entries.size()));
       }
       if (entry.index() < log.base().index()) {
-        continue; // committed and in the snapshot
+        continue; // the follower's snapshot already covers this entry
       }
       if (log.termAt(entry.index()) != entry.term()) {
         return entry.index() <= state.commitIndex()

@@ -18,8 +18,8 @@ public final class ApplyRule {
    * @param restores true if the state must first be restored from the newest snapshot, because a
    *     skipped command may have changed the current state
    * @param through the last index that may be applied
-   * @param awaits the minimum index of a snapshot that must be fetched, because the local snapshot
-   *     includes a skipped command; 0 if none is needed
+   * @param awaits normally 0. If the local snapshot includes a skipped command, the member must
+   *     fetch a snapshot from a peer, and this is the minimum index of that snapshot
    */
   public record Verdict(boolean restores, long through, long awaits) {}
 

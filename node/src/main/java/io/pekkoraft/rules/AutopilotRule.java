@@ -99,8 +99,9 @@ public final class AutopilotRule {
   /**
    * Returns whether a voter that has lost its data is readmitted directly as a voter. If not, it
    * rejoins like a new member, and becomes a standby if there are enough voters. It stays a voter
-   * if automatic replacement is off. It also stays a voter if the group has more voters than
-   * configured, because the group would otherwise lose a voter for good.
+   * if automatic replacement is off. It also stays a voter if the group has more voters than {@code
+   * settings.voters()}. Otherwise it would become a standby, and the group would have one voter
+   * fewer for good.
    */
   public static boolean keepsVote(AutopilotSettings settings, Configuration members, NodeId lost) {
     return members.isVoter(lost)
@@ -184,8 +185,8 @@ public final class AutopilotRule {
   }
 
   /**
-   * Returns the standby that has been stable for longest. A witness can replace only another
-   * witness.
+   * Returns the standby that has been responsive and up to date for the longest time. A witness can
+   * replace only another witness.
    */
   private static @Nullable Member standby(
       AutopilotSettings settings, Configuration members, Member gone, Function<NodeId, Seen> seen) {

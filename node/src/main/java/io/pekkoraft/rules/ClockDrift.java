@@ -3,8 +3,9 @@ package io.pekkoraft.rules;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Converts durations between clocks that each run fast or slow by at most the drift bound d. Leader
- * leases, bounded reads, locks and singleton leases all rest on this arithmetic.
+ * Converts durations between clocks that each run fast or slow by at most a fraction d, which is
+ * called the drift bound. Leader leases, bounded reads, locks and singleton leases all rest on this
+ * arithmetic.
  */
 @InternalApi
 public final class ClockDrift {

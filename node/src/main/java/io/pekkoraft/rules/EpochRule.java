@@ -13,8 +13,8 @@ import org.apache.pekko.annotation.InternalApi;
  * that descend from one formation, a client therefore moves only to later ones.
  *
  * <p>Formations have no order, so a client that finds two cannot tell which is obsolete. It
- * switches to the other formation only if its own has no leader. The journal never switches,
- * because its entities would restart without their events.
+ * switches to the other formation only if its own formation has no leader. A client of the journal
+ * never switches, because its entities would restart without their events.
  */
 @InternalApi
 public final class EpochRule {
@@ -42,8 +42,8 @@ public final class EpochRule {
    * Returns whether the client uses the other epoch from now on.
    *
    * @param keepsFormation true if the client must not switch to another formation. It is true while
-   *     the client's current epoch has a leader. For the journal, it stays true once a leader has
-   *     been seen
+   *     the client's current epoch has a leader. For a client of the journal, it stays true once
+   *     the client has seen a leader
    */
   public static boolean follows(Relation other, boolean otherHasLeader, boolean keepsFormation) {
     return switch (other) {

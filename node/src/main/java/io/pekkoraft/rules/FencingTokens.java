@@ -9,8 +9,8 @@ public final class FencingTokens {
 
   /**
    * Returns the token for the next grant, which is greater than all tokens that this state has
-   * issued. Because the token is based on the time of day, it also exceeds tokens that were
-   * forgotten when the group was formed again or restored from older data.
+   * issued. The token is never lower than the time of day in the command. So it also exceeds tokens
+   * that were forgotten when the group was formed again or restored from older data.
    *
    * @param lastToken the greatest token issued so far
    * @param index the index of the log entry that causes the grant

@@ -27,7 +27,10 @@ public final class IdentityRule {
     OTHER_LIFE,
     /** The sender's data directory is not the one that the configuration records for it. */
     SENDER_INCARNATION,
-    /** The sender has this node's own id, so a copy of its data directory runs elsewhere. */
+    /**
+     * The sender has this node's own id, so another process runs on a copy of this node's data
+     * directory.
+     */
     OWN_NAME,
     /** The sender is not in the configuration, and only members may send this message. */
     NOT_A_MEMBER,
@@ -39,8 +42,9 @@ public final class IdentityRule {
    * @param message the message; a reply must carry the boot id of the process that sent the request
    * @param own a header from this node to itself, with its group, id, incarnation and boot id
    * @param introduced whether the sender claims membership in a configuration that is at least as
-   *     new as this node's. If so, its requests are accepted even if this node's configuration does
-   *     not list it. The claim does not make its replies count
+   *     new as this node's. If so, the sender's requests are accepted even if this node's
+   *     configuration does not list the sender. Its replies are still checked against this node's
+   *     configuration
    * @param doubted whether two processes are known to use the sender's id
    */
   public static Verdict decide(

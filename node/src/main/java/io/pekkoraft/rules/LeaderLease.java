@@ -4,7 +4,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Calculates the leader's lease (thesis 6.4.1). The lease starts at the send time of a message that
- * a majority has acknowledged. While it lasts, no other leader can have committed anything,
+ * a majority has acknowledged. While the lease lasts, no other leader can have committed anything,
  * provided that all clocks stay within the drift bound.
  */
 @InternalApi

@@ -71,7 +71,7 @@ public final class LossRule {
 
   /**
    * @param disk the term and the last index that were found on disk at startup
-   * @param promised the position that an earlier run has acknowledged
+   * @param promised the position that the member has acknowledged before it restarted
    */
   public static boolean isOlder(LogPosition disk, LogPosition promised) {
     return promised.compareTo(disk) > 0;

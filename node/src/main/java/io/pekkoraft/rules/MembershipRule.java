@@ -71,8 +71,8 @@ public final class MembershipRule {
 
   /**
    * Returns whether it is too late to refuse the change, because the log already contains a step
-   * that takes effect without a further request. Such steps are the joint configuration, the final
-   * one, and the removal of a voter that is being replaced.
+   * that will take effect even if the request is abandoned. Such steps are the joint configuration,
+   * the final one, and the removal of a voter that is being replaced.
    */
   public static boolean isBegun(
       Configuration present, Configuration expected, Configuration wanted) {

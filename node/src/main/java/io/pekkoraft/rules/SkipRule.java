@@ -28,8 +28,8 @@ public final class SkipRule {
   /**
    * Explains why the command cannot be skipped, or returns null if it can. The command must be
    * committed, still in the log, and not skipped already. A majority of the voters, including the
-   * leader, must be able to roll it back from their own disks. The other members then fetch a
-   * snapshot.
+   * leader, must be able to roll it back from their own disks. The members that cannot roll it back
+   * fetch a snapshot instead.
    *
    * @param canRollBack tests whether a voter is known to have a state from before the command
    */

@@ -36,10 +36,11 @@ public final class StickinessRule {
   }
 
   /**
-   * Returns whether a leadership transfer overrides the rule (thesis 3.10, 4.2.3). The vote request
-   * and the leader's latest message must carry the same transfer id, and the candidate must stand
-   * in the very next term. Without the id, a late {@code TimeoutNow} could elect a new leader
-   * during the old one's lease. Promises from before a restart are never overridden.
+   * Returns whether a leadership transfer overrides the rule (thesis 3.10, 4.2.3). The leader gives
+   * each transfer an id. The vote request and the leader's latest message must carry the same id,
+   * and the candidate must stand in the very next term. Without the id, a delayed {@code
+   * TimeoutNow} from an abandoned transfer could start an election during the old leader's lease.
+   * Promises from before a restart are never overridden.
    *
    * @param transferId the id in the vote request, or 0 for none
    * @param heardTransferId the id in the most recent leader's latest message, or 0 for none

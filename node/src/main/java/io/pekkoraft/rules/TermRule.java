@@ -53,7 +53,8 @@ public final class TermRule {
 
   /**
    * A pre-vote request never changes the receiver's term, and neither does a reply that grants it
-   * (thesis 9.6). A reply that refuses it can, because that reply carries the sender's real term.
+   * (thesis 9.6). A reply that refuses the pre-vote can change the term, because that reply carries
+   * the sender's real term.
    */
   private static boolean isUnrelated(PeerMessage message) {
     return message instanceof PreVoteRequest

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * there are too few voters, a standby (a learner that may be promoted) becomes a voter. If there
  * are too many and {@link AutopilotSettings#demoteExtraVoters} is set, a voter becomes a standby.
  *
- * <p>The rule acts only after the number has been wrong for {@link AutopilotSettings#replaceAfter}.
- * The number is briefly wrong whenever a member is readmitted or replaced, and those changes
- * correct it without help.
+ * <p>The rule acts only after the number of voters has been wrong for the time {@link
+ * AutopilotSettings#replaceAfter}. It waits because the number is briefly wrong whenever a member
+ * is readmitted or replaced, and is right again when that change has finished.
  *
- * <p>Demotion is off by default, because it would shrink a group of five voters that still has the
- * default setting of three.
+ * <p>Demotion is off by default, because a group may have been formed with five voters while {@code
+ * voters} still has its default of three. Demotion would shrink such a group.
  */
 @InternalApi
 public final class VoterCountRule {
@@ -74,8 +74,8 @@ public final class VoterCountRule {
   /**
    * Returns the standby that has been responsive and up to date for longest. A witness is not
    * promoted while any other kind of standby exists. That holds even if the other standby is not
-   * ready yet, because it may be a former voter that is catching up after losing its disk. A
-   * standby is ignored once it has been silent for {@code after}.
+   * ready yet, because it may be a former voter that is catching up after losing its disk. The
+   * other standby stops blocking the witness once it has been silent for {@code after}.
    */
   private static Optional<Member> toPromote(
       AutopilotSettings settings,

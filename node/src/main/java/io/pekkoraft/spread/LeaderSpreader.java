@@ -48,8 +48,9 @@ public final class LeaderSpreader implements Extension {
   private static final int MAX_DOUBLINGS = 6;
 
   /**
-   * The speculative transfers ("guesses", see {@link SpreadRule}) may be repeated after this many
-   * {@code steady-for} periods without a leader change.
+   * Each speculative transfer (a "guess", see {@link SpreadRule}) is normally made only once. It
+   * may be made again after no leader has changed for this many periods of the setting {@code
+   * steady-for}.
    */
   private static final int RESTING_PERIODS = 6;
 
@@ -74,7 +75,10 @@ public final class LeaderSpreader implements Extension {
   private final SpreadSettings settings;
   private final TimeAndChance time;
 
-  /** Journal partitions are balanced separately, so that no process leads all the busy groups. */
+  /**
+   * The journal's partitions are usually the busiest groups. They are balanced separately, so that
+   * no process leads all of them.
+   */
   private final Pool partitions = new Pool();
 
   private final Pool applicationGroups = new Pool();
@@ -204,7 +208,7 @@ public final class LeaderSpreader implements Extension {
     }
   }
 
-  /** Returns false if the rule proposes nothing. */
+  /** Begins the next transfer for this pool. Returns false if {@link SpreadRule} proposes none. */
   private boolean beginMove(Pool pool) {
     List<SpreadRule.GroupView> groups =
         pool.members.values().stream()

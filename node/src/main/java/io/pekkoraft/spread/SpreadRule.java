@@ -62,7 +62,7 @@ final class SpreadRule {
   /**
    * Returns the next transfer of this process, if it should make one.
    *
-   * @param guessed the targets of its earlier guesses
+   * @param guessed the targets of this process's earlier guesses
    */
   static Optional<Move> decide(NodeId self, List<GroupView> groups, Set<Target> guessed) {
     Map<List<NodeId>, List<GroupView>> sets = new LinkedHashMap<>();
@@ -86,9 +86,10 @@ final class SpreadRule {
 
   /**
    * Proposes moving one group of the set to the target, if the target leads fewer groups than this
-   * process. For this process, the comparison counts only the groups that the target could take
-   * over, because the target may not know of the others. If the others were counted too, the target
-   * could conclude that it leads too many groups, and hand the leadership back.
+   * process. Among the groups that this process leads, the comparison counts only those that the
+   * target could take over, because the target may not know that the rest exist. If the rest were
+   * counted too, the target could conclude that it leads too many groups, and hand the leadership
+   * back.
    */
   private static Optional<Move> move(List<GroupView> set, NodeId to) {
     List<GroupView> movable =

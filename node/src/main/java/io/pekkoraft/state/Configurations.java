@@ -80,10 +80,10 @@ final class Configurations {
 
   /**
    * Adopts the configuration of a snapshot that replaces the log. The snapshot does not say at
-   * which entry that configuration was appended, so the snapshot's own position is recorded. The
-   * exception is the initial configuration, which keeps the position {@code ZERO}. If an entry of
-   * the old log has the same configuration, that entry's position cannot be used, because the entry
-   * may never have been committed.
+   * which entry that configuration was appended, so the snapshot's own position is recorded. This
+   * is done even if an entry of the old log has the same configuration, because that entry may
+   * never have been committed. The only exception is the initial configuration, which keeps the
+   * position {@code ZERO}.
    */
   void installed(LogPosition last, Configuration configuration) {
     At newest = last();

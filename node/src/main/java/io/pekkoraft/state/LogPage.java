@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class LogPage {
   static final int PLACES = 256;
 
-  /** The largest average payload for which packing is worth the copy. */
+  /**
+   * The largest average payload size for which packing is worth the cost of copying the payloads.
+   */
   private static final int SMALL_BYTES = 512;
 
   private @Nullable LogEntry[] entries = new LogEntry[PLACES];
@@ -163,8 +165,8 @@ final class LogPage {
 
   /**
    * Packs the entries if the page is full of small commands of one term and kind. A packed page
-   * drops all its payloads from memory at once, so it must not contain an entry whose payload the
-   * Raft protocol itself reads.
+   * drops all its payloads from memory at once, so it must not contain an entry whose payload must
+   * stay in memory because the Raft protocol itself reads it.
    */
   void pack() {
     if (packed != null) {

@@ -19,7 +19,7 @@ public sealed interface RaftEvent {
 
   /**
    * Records the longest time for which the member may have promised a leader not to vote for other
-   * candidates.
+   * candidates. After a restart, the member waits at least that long before it votes.
    */
   record StickinessPromised(long nanos) implements RaftEvent {}
 

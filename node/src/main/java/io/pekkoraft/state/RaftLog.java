@@ -69,8 +69,8 @@ public final class RaftLog {
   }
 
   /**
-   * Returns the index up to which the commands are not in memory. It is at least the index of the
-   * base.
+   * Returns the index of the last entry whose command is unloaded, or the index of the base if no
+   * retained entry is unloaded.
    */
   public long unloadedIndex() {
     return unloadedIndex;

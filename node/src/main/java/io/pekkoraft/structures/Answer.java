@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *     lock, the numbers are the fencing token, the session and the number of waiters. For a page of
  *     entries or events, the first number is 1 if more pages follow, and the second is the last
  *     revision that the page covers
- * @param items depends on the request: the entries read, the entries that a failed update tested,
- *     the events, or the holders of a lock
+ * @param items depends on the request: the entries read, the entries whose conditions a failed
+ *     update tested, the events (changes of keys) that a watch reads, or the holders of a lock
  * @param reason the human-readable reason for a rejection
  */
 @InternalApi

@@ -10,14 +10,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides at the leader which members are <em>outvoted</em>: their results differ from those on
- * which a majority of the voters agrees. Such a member answers no reads, and transfers the
- * leadership to another member if it is or becomes the leader. It still votes and stores the log.
+ * Decides at the leader which members are <em>outvoted</em>: their state machines return other
+ * results for commands than a majority of the voters does. Such a member answers no reads, and
+ * transfers the leadership to another member if it is or becomes the leader. It still votes and
+ * stores the log.
  *
  * <p>The decision that a member is outvoted is called a <em>verdict</em>. It requires evidence that
- * a majority agrees. So if every member has different results, for example because they contain a
- * timestamp, all members go on serving. If a majority agreed only by chance, the verdict is
- * withdrawn as soon as the members of that majority differ from each other.
+ * a majority agrees. So if every member has different results, for example because the results
+ * contain a timestamp, all members go on serving. If a majority agreed only by chance, the verdict
+ * is withdrawn as soon as the members of that majority differ from each other.
  */
 public final class ResultVote {
   private final NodeContext node;
@@ -31,8 +32,8 @@ public final class ResultVote {
   }
 
   /**
-   * Tells a follower that reports different results whether it is outvoted. Called at each
-   * heartbeat.
+   * If a follower reports that its results differ from the leader's, tells it whether it is
+   * outvoted. Called at each heartbeat.
    */
   void tell(Progress follower) {
     long index = follower.differsAt();
@@ -83,7 +84,7 @@ public final class ResultVote {
    */
   void judgeLeader(Progress follower) {
     if (results.isOutvoted() && !isMajority(results.outvotedBy())) {
-      results.liftVerdict(); // the voters have changed, so there may be no successor
+      results.liftVerdict(); // the members that outvoted it are no longer a majority
     }
     int hash = follower.resultHash();
     long index = follower.appliedIndex();
@@ -108,7 +109,8 @@ public final class ResultVote {
   /**
    * Returns whether a follower may take over the leadership, or send its state to other members. A
    * follower with different results is not trusted as long as a majority may still agree with this
-   * leader. An earlier leader may already have found that follower outvoted.
+   * leader. This holds even before this leader has a verdict, because an earlier leader may already
+   * have found that follower outvoted.
    */
   public boolean isTrusted(Progress follower) {
     return results.isOutvoted()

@@ -27,7 +27,7 @@ final class SnapshotSender {
     this.replication = replication;
   }
 
-  /** Starts a delivery to a follower that needs compacted entries. */
+  /** Starts to deliver a snapshot to a follower that needs entries that compaction has dropped. */
   void startSnapshot(Progress progress) {
     SnapshotDescriptor newest = node.state().snapshot();
     SnapshotDescriptor had = compaction.retention().of(progress.follower);
@@ -57,8 +57,8 @@ final class SnapshotSender {
   }
 
   /**
-   * Starts a delivery to a follower that has the log but needs a new state. Log replication
-   * continues.
+   * Starts to deliver a snapshot to a follower that has the log, but whose state must be replaced,
+   * for example because it is damaged. Log replication continues meanwhile.
    */
   void sendState(Progress progress, long index) {
     SnapshotDelivery delivery =

@@ -66,8 +66,8 @@ final class SnapshotTransfer implements SnapshotDelivery {
   }
 
   /**
-   * Reads the next part, unless too many bytes are unacknowledged (see {@link PartWindow}). Only
-   * one read is pending, so parts are sent in order.
+   * Reads the next part, unless too many bytes are unacknowledged (see {@link PartWindow}). At most
+   * one read is pending at a time, so parts are sent in order.
    */
   @Override
   public void proceed() {
@@ -152,8 +152,8 @@ final class SnapshotTransfer implements SnapshotDelivery {
   }
 
   /**
-   * Removes and returns the part with this timestamp, or null if it is not in flight. Drops all
-   * earlier parts.
+   * Removes and returns the part that was sent at this time, or null if it is not in flight. Drops
+   * all earlier parts.
    */
   private @Nullable Part take(long sentNanos) {
     while (!inFlight.isEmpty() && inFlight.getFirst().sentNanos() - sentNanos < 0) {

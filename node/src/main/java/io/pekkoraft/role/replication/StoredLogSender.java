@@ -41,9 +41,9 @@ final class StoredLogSender {
   }
 
   /**
-   * Returns whether the log may be on disk from this index on. The log that is kept for absent
-   * members is not used for a witness. A snapshot is cheaper for a witness, because a witness
-   * receives it without the state.
+   * Returns whether the log may be on disk from this index on. The leader keeps additional log on
+   * disk for members that are absent for a long time, but does not send that part to a witness. A
+   * snapshot is cheaper for a witness, because a witness receives it without the state.
    */
   boolean mayHaveLogFrom(Progress progress, long index) {
     return compaction.retention().hasLogFrom(index)

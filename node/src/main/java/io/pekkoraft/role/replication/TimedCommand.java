@@ -42,7 +42,10 @@ public final class TimedCommand {
     }
   }
 
-  /** Records the stages that the command has reached, and reports the times after the last one. */
+  /**
+   * Records the stages that the command has reached, and reports all its times once it has reached
+   * the last stage.
+   */
   public void proceed() {
     if (index == 0) {
       return;

@@ -13,9 +13,9 @@ import java.util.Map;
 
 /**
  * Collects the outcomes of forwarded requests, and sends them back in batches. A batch is sent when
- * it is full, or after the member has handled its next message. A next message always arrives,
- * because the state machine sends the member a report of the entries that it has applied.
- * Thread-safe.
+ * it is full, or after the member has handled its next message. So an outcome never waits for long:
+ * a next message always arrives, because the state machine sends the member a report of the entries
+ * that it has applied. Thread-safe.
  */
 public final class ForwardReplies {
   private final NodePorts ports;

@@ -114,7 +114,9 @@ public final class Forwarding {
 
   // --- at the leader
 
-  /** Returns the requests in a forwarded batch, without duplicates of earlier ones. */
+  /**
+   * Returns the requests in a forwarded batch, except those that this leader has received before.
+   */
   public List<ClientRequest> requestsOf(NodeId sender, ForwardProposal forward) {
     Header back = node.headerTo(sender, node.bootIdOf(sender));
     List<ClientRequest> requests = new ArrayList<>(forward.requests().size());

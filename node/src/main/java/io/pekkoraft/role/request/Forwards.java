@@ -140,7 +140,10 @@ public final class Forwards {
     final Map<Long, Forward> waiting = new LinkedHashMap<>();
     final Map<Long, Forward> placed = new HashMap<>();
 
-    /** The last index received from this term's leader. Later entries of the term have no marks. */
+    /**
+     * The last index received from this term's leader. Later entries of the term arrive from
+     * another leader, without {@link Placed} marks.
+     */
     long toldThrough = Long.MAX_VALUE;
 
     final Set<Bytes> unmarkedCommands = new HashSet<>();
@@ -298,8 +301,9 @@ public final class Forwards {
    * @return the request to complete with the entry's result, or null
    */
   @Nullable ClientRequest committed(LogEntry entry) {
-    // An entry whose payload is only on disk (unloaded) cannot hold a pending request. It was
-    // either handled here before, or written before this member restarted.
+    // An entry whose payload is only on disk (unloaded) cannot hold a pending request. Such an
+    // entry has either passed through this method before, or was written before this member
+    // restarted.
     if (terms.isEmpty() || entry.isUnloaded()) {
       return null;
     }

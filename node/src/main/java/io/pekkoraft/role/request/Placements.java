@@ -62,7 +62,10 @@ public final class Placements {
     return placed;
   }
 
-  /** Returns whether the follower has forwarded an entry in the range (after, through]. */
+  /**
+   * Returns whether an entry in the index range (after, through] holds a request that the follower
+   * has forwarded.
+   */
   public boolean hasAny(NodeId follower, long after, long through) {
     Deque<Placement> placements = followers.get(follower);
     if (placements != null) {

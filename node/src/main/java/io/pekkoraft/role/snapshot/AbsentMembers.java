@@ -32,8 +32,8 @@ public final class AbsentMembers {
   }
 
   /**
-   * Returns the highest index passed to {@link #allHave}. Returns 0 if the state is small, because
-   * no log is kept for absent members then.
+   * Returns the highest index passed to {@link #allHave}. Returns 0 if the state machine's state is
+   * small, because a snapshot is then cheap and no log is kept for absent members.
    */
   public long sharedIndex() {
     return size.isLarge() ? sharedIndex : 0;

@@ -9,9 +9,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the snapshot parts that are being written to disk, so that the reply to the leader after
- * each write can name the message that it acknowledges. Several writes can be pending, even with
- * parts from different leaders.
+ * Tracks the snapshot parts that are being written to disk, so that each reply can name the message
+ * that it acknowledges. This member sends the leader one reply after each write. Several writes can
+ * be pending, even with parts from different leaders.
  */
 public final class ArrivingParts {
 
@@ -47,8 +47,8 @@ public final class ArrivingParts {
   }
 
   /**
-   * Removes and returns the oldest pending part, whose write has completed. Returns null if there
-   * is none.
+   * Called when a write has completed. Removes and returns the message of the oldest pending part,
+   * or null if no part is pending.
    */
   @Nullable Sent stored() {
     return stored.pollFirst();

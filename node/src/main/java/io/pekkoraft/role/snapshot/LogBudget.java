@@ -107,8 +107,9 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the log is full. Unlike {@link #hasRoom}, this also counts the commands that a
-   * member has unloaded beyond the disk limit after it stopped applying entries.
+   * Returns whether the log is full. Unlike {@link #hasRoom}, this also counts unloaded commands,
+   * as far as they exceed the hard limit on disk. They can exceed it on a member that has stopped
+   * applying entries.
    */
   boolean isExceeded() {
     return !hasRoom()
@@ -151,7 +152,7 @@ public final class LogBudget {
   // --- while the state machine cannot write its state
 
   /**
-   * @param error empty if the state can be written again
+   * @param error the reason why the snapshot failed; empty if the state can be written again
    */
   void unwritable(String error) {
     unwritable = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
@@ -165,7 +166,10 @@ public final class LogBudget {
     return !unwritable.isEmpty();
   }
 
-  /** While snapshots fail, the log may exceed its limit on disk by {@code kept-log-bytes}. */
+  /**
+   * Returns whether snapshots fail and the log exceeds its limit on disk by more than {@code
+   * kept-log-bytes} plus {@code extraBytes}.
+   */
   private boolean exceedsKeptLog(long extraBytes) {
     long beyondRooms =
         log().retainedBytes() + log().unloadedBytes() - MAX_BUDGET_FACTOR * diskBytes();
@@ -209,7 +213,10 @@ public final class LogBudget {
 
   // --- enforcing the budgets
 
-  /** A member that has stopped applying may exceed its limit on disk by {@code kept-log-bytes}. */
+  /**
+   * Returns whether this member has stopped applying entries, and its log exceeds the limit on disk
+   * by more than {@code kept-log-bytes}.
+   */
   private boolean fillsDisk() {
     return applying.passedOverIndex() > 0
         && log().unloadedBytes() - MAX_BUDGET_FACTOR * diskBytes() - limitBytes()
@@ -235,7 +242,8 @@ public final class LogBudget {
 
   private boolean isFull(boolean followerCatchesUp) {
     // Compaction leaves half of the budget in use, so the log grows by the other half between two
-    // snapshots. Only that half is scaled by intervalShare, which staggers the members' snapshots.
+    // snapshots. Only that growth is scaled by intervalShare, a fraction that differs between the
+    // members so that they take their snapshots at different times.
     double rooms =
         followerCatchesUp ? LAGGING_FOLLOWER_FACTOR : (1 + stateSize.intervalShare()) / 2;
     return log().retainedBytes() > rooms * heapBytes(1);

@@ -89,9 +89,10 @@ public final class LogCompaction implements Applying.Listener {
 
   /**
    * Returns the index of the oldest state that this member can restore without a peer, or {@link
-   * Applier#UNKNOWN}. The member can roll back and skip only the commands after that index. A new
-   * snapshot file raises the index once the log refers to the file. A commit of the state machine's
-   * store is irreversible, so it raises the index as soon as it is requested.
+   * Applier#UNKNOWN}. To skip a command that it has already applied, the member must roll back to
+   * an earlier state, so it can skip only the commands after that index. A new snapshot file raises
+   * the index once the log refers to the file. A commit of the state machine's store is
+   * irreversible, so the index rises as soon as such a commit is requested.
    */
   public long oldestStateIndex() {
     long stored = ports.storedIndex();
@@ -102,9 +103,9 @@ public final class LogCompaction implements Applying.Listener {
 
   /**
    * Returns {@link #oldestStateIndex} for the report to the leader, or the snapshot index if this
-   * member has lost its store. Reporting the index as unknown could cause a deadlock: the leader
-   * might refuse to skip a command, while the peers cannot send this member a snapshot until that
-   * command is skipped.
+   * member has lost its store. Reporting the index as unknown could cause a deadlock. The leader
+   * might then refuse to skip a poisoned command until this member has a state, while the peers
+   * cannot send it a snapshot until that command is skipped.
    */
   public long reportedStateIndex() {
     long oldest = oldestStateIndex();
@@ -258,7 +259,7 @@ public final class LogCompaction implements Applying.Listener {
     dropCoveredIfCrowded();
     takeIfWanted();
     if ((taking || export.writing() != null || retention.keepsLog()) && cannotWait()) {
-      ports.hurrySnapshots(2 * node.settings().electionTimeoutNanos()); // covers the next call too
+      ports.hurrySnapshots(2 * node.settings().electionTimeoutNanos()); // lasts until the next call
     }
   }
 
@@ -277,10 +278,10 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns whether the throttling of snapshots must be lifted. It is lifted when a caller has
-   * waited too long, or the log has used half of its limit. It is also lifted when entries are no
-   * longer being applied, because the group may be unable to commit until a member has received the
-   * snapshot.
+   * Returns whether the rate limit on writing and sending snapshots must be lifted. It is lifted
+   * when a caller has waited too long for a snapshot, or the log has used half of its limit. It is
+   * also lifted when entries are no longer being applied, because the group may be unable to commit
+   * until a lagging member has received a snapshot.
    */
   private boolean cannotWait() {
     long now = node.monotonicNanos();
@@ -327,7 +328,8 @@ public final class LogCompaction implements Applying.Listener {
 
   /**
    * Returns whether the state at this index includes a command that a later entry skips, even if
-   * that entry is uncommitted. A snapshot of that state would make the rollback impossible.
+   * that entry is uncommitted. To skip the command, the member must roll back to an earlier state,
+   * and a snapshot at this index would make that impossible.
    */
   private boolean holdsSkipped(long index) {
     for (LogEntry skip : applying.skips()) {

@@ -196,7 +196,7 @@ final class PartRequests {
       return true;
     }
     if (storing == 0 && part.nextOffset() != arrived) {
-      resumeAt(part.nextOffset()); // an earlier run has stored more
+      resumeAt(part.nextOffset()); // more was stored before this member restarted
     } else {
       stored = part.nextOffset();
       proceed();

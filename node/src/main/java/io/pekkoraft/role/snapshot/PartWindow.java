@@ -8,7 +8,7 @@ import io.pekkoraft.role.context.RoleSettings;
  * reply is late, because parts are then queued in the network, where they delay heartbeats.
  */
 public final class PartWindow {
-  /** A reply is late after the election timeout divided by this number. */
+  /** A reply is late if it takes longer than the election timeout divided by this number. */
   private static final int LATE_DIVISOR = 4;
 
   /** On a slow link, parts shrink down to the configured size divided by this number. */
@@ -42,7 +42,7 @@ public final class PartWindow {
       long most = partBytes * settings.maxInflightAppends();
       bytes = Math.min(most, bytes + Math.min(bytes, partBytes));
     } else if (sentNanos - shrunkNanos >= 0) {
-      shrunkNanos = node.monotonicNanos(); // parts already in flight must not shrink it again
+      shrunkNanos = node.monotonicNanos(); // replies to older parts must not shrink the window
       bytes = Math.max(Math.max(1, partBytes / MIN_PART_DIVISOR), bytes / 2);
     }
   }

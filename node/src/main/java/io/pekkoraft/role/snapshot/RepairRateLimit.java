@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Rate-limits commands while the log is full because no snapshot can be written. Some commands must
- * get through, because only a command can repair the state. Reserving log space for the repair
+ * Rate-limits commands while the log is full because no snapshot can be written. Snapshots fail in
+ * this way if the state machine's code throws while it writes the current state. Some commands must
+ * get through, because only a command can repair that state. Reserving log space for the repair
  * would not work, because ordinary commands would use up the reserve.
  *
  * <p>Each command adds to a debt that is measured in time and shrinks as time passes. A command
  * adds 100 ms, plus up to ten seconds depending on its size. Only small commands are admitted while
- * there is a debt, so large ones cannot starve them.
+ * there is a debt, so that large commands cannot starve the small ones.
  */
 final class RepairRateLimit {
   private static final long COMMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

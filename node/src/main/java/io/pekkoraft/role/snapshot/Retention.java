@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Retention {
 
-  /** A member's data is released after this many election timeouts of silence. */
+  /**
+   * The data that is kept for a member is released if that member is silent for this many election
+   * timeouts.
+   */
   private static final int PATIENCE_ELECTION_TIMEOUTS = 120;
 
   /** A member that is catching up sends several messages within this many election timeouts. */
@@ -80,7 +83,10 @@ public final class Retention {
     needs.remove(member);
   }
 
-  /** Releases the data of members that seem to have finished, or to be down. */
+  /**
+   * Releases the data that is kept for members that have gone silent. They have probably caught up,
+   * or are down.
+   */
   void releaseSilent() {
     needs.values().removeIf(need -> isSilentFor(need, ACTIVE_ELECTION_TIMEOUTS));
   }
@@ -106,8 +112,8 @@ public final class Retention {
   }
 
   /**
-   * If the log kept for a member exceeds the limit, the member has to start over with the newest
-   * snapshot.
+   * Returns whether the log kept for a member exceeds {@code kept-log-bytes}. The member then has
+   * to start over with the newest snapshot.
    */
   private boolean keepsTooMuch(Need need) {
     return keptBytes(need) > node.settings().snapshots().keptLogBytes();

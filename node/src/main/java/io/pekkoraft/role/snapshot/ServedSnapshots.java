@@ -72,8 +72,9 @@ public final class ServedSnapshots {
   }
 
   /**
-   * Sends a part that was read from disk to the member that is fetching it. A part that the member
-   * is not fetching is ignored, because it belongs to a snapshot that the leader is pushing.
+   * Called when a part of a snapshot has been read from disk for a peer. Sends the part if the peer
+   * is fetching that snapshot. Otherwise the part was read for a transfer that the leader pushes to
+   * the peer, and this class ignores it.
    */
   public void read(SnapshotPartRead read) {
     boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();

@@ -37,20 +37,21 @@ public final class SnapshotFetch {
    */
   private static final int BREAK_ELECTION_TIMEOUTS = 4;
 
-  /** How long a source may report that it has no snapshot yet. */
+  /** How long to stay with a source that keeps reporting that it has no snapshot yet. */
   private static final int NO_SNAPSHOT_ELECTION_TIMEOUTS = 3;
 
   /**
    * How long a source may be writing a snapshot without visible progress. The wait is long, because
-   * the next source would have to write one too. It doubles after each expiry, because some sources
-   * cannot report progress.
+   * the next source would have to write a snapshot too. The wait doubles each time it expires,
+   * because some sources cannot report progress.
    */
   private static final int WRITING_ELECTION_TIMEOUTS = 120;
 
   private static final int POLLS_PER_ELECTION_TIMEOUT = 10;
 
   /**
-   * A source is abandoned only after this many polls, because this process may have been paused.
+   * A source is abandoned only after this many unsuccessful requests. The elapsed time alone proves
+   * nothing, because this process may have been paused.
    */
   private static final int MIN_FAILED_POLLS = 5;
 
@@ -74,8 +75,9 @@ public final class SnapshotFetch {
   private @Nullable SnapshotDescriptor kept;
 
   /**
-   * The snapshot that is completely stored, if any. The fetch is repeated until the snapshot can be
-   * installed, and this field prevents repeated reports to the observer.
+   * The snapshot that is completely stored, if any. If it cannot be installed yet, the fetch runs
+   * again and finds it on disk. This field keeps those further runs from being reported to the
+   * observer.
    */
   private @Nullable SnapshotDescriptor whole;
 

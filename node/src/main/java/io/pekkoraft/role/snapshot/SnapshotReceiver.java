@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * the whole log and the state.
  *
  * <p>If the log already has the snapshot's last entry, the follower ignores the snapshot and
- * applies its own entries. The paper instead installs the snapshot and keeps the later entries. In
- * this implementation, that could make recovery of the stored log depend on entries that have been
- * deleted.
+ * applies its own entries. The paper instead installs the snapshot and keeps the later entries.
+ * This implementation avoids that, because replaying the stored log after a restart could then need
+ * entries that have been deleted.
  */
 public final class SnapshotReceiver {
   private final NodeContext node;
@@ -105,7 +105,7 @@ public final class SnapshotReceiver {
     } else if (stored.complete() && applying.wants(snapshot)) {
       applying.take(snapshot);
     }
-    if (part != null && part.term() == state().term()) { // send times hold only within their term
+    if (part != null && part.term() == state().term()) { // a later leader cannot use this send time
       answer(leader, part.sentNanos(), snapshot.index(), stored.nextOffset(), stored.complete());
     }
   }

@@ -80,7 +80,10 @@ public final class StallDetector {
     return dueIndex > appliedIndex || compaction.holdsUpCommands();
   }
 
-  /** The timeout is shorter while the log is full, because commands are then being refused. */
+  /**
+   * Returns the time without progress that counts as a stall. It is shorter while the log is full,
+   * because commands are then being refused.
+   */
   private long patienceNanos() {
     int timeouts = compaction.budget().hasRoom() ? PATIENCE_ELECTION_TIMEOUTS : 1;
     return timeouts * node.settings().electionTimeoutNanos();

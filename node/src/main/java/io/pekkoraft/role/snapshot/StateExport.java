@@ -32,8 +32,8 @@ final class StateExport {
   }
 
   /**
-   * Returns the finished export if it covers this index and all members can read it, and null
-   * otherwise.
+   * Returns the finished export if it covers this index and all members support its format, and
+   * null otherwise.
    */
   @Nullable SnapshotDescriptor reaching(long index) {
     return written != null && written.index() >= index && isReadable(written) ? written : null;

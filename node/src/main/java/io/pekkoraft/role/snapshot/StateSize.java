@@ -5,7 +5,9 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
 
-/** Tells whether the state is so large that writing or sending a snapshot is costly. */
+/**
+ * Tells whether the state machine's state is so large that writing or sending a snapshot is costly.
+ */
 final class StateSize {
 
   /**
