@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the listen addresses of this process and its peers in the PLACES file of a data directory.
+ * Stores the addresses at which this process and its peers listen for direct TCP connections, in
+ * the PLACES file of a data directory.
  *
  * <pre>
  * pekko-raft places, format 1
@@ -23,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * pekko://shop@10.0.0.2:2551 = 10.0.0.2 40002 91ab...
  * </pre>
  *
- * <p>The file lets a restarted process connect without Artery. It is only a cache: if a connection
- * fails, the address is requested again.
+ * <p>The file lets a restarted process connect to its peers without first asking for their
+ * addresses over Artery. It is only a cache: if a connection fails, the process asks that peer for
+ * its address again.
  */
 final class ListenAddressFile {
   private static final Logger LOG = LoggerFactory.getLogger(ListenAddressFile.class);

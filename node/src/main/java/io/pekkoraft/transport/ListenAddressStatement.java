@@ -4,7 +4,8 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message with which a process announces its listen address over Artery.
+ * The message with which a process announces, over Artery, the address at which it listens for
+ * direct TCP connections.
  *
  * @param process the sender's Artery address
  * @param place the sender's listen address, or null if its TCP transport is disabled

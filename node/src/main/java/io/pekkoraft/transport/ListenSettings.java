@@ -39,8 +39,8 @@ record ListenSettings(String host, int port, String bindHost, int bindPort, Stri
   /**
    * Binds a server socket.
    *
-   * @param before the listen address that this process had before its restart. Its port is tried
-   *     first if no port is configured
+   * @param before the listen address that this process had before its restart. If no port is
+   *     configured, the port of that address is tried first
    * @throws IllegalStateException if binding fails; the message names the setting
    */
   ServerSocketChannel bind(@Nullable ListenAddress before) {

@@ -12,8 +12,8 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * Lets a dispatcher run its actors on the {@link Loop}. Pekko instantiates it from the
- * configuration.
+ * Lets a dispatcher run its actors on the {@link Loop}, the thread that serves the TCP connections.
+ * Pekko instantiates this class from the configuration.
  */
 public final class LoopExecutorConfigurator extends ExecutorServiceConfigurator {
   private final DispatcherPrerequisites prerequisites;

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * The frame consists of a type byte, followed by length-prefixed message frames.
  */
 final class MessageBatch {
-  /** A larger message gets a frame of its own. */
+  /** The size limit for a message in a batch. A larger message gets a frame of its own. */
   static final int MAX_MESSAGE_BYTES = 1024;
 
   private static final int FULL_BYTES = 15 << 10;

@@ -33,8 +33,8 @@ final class MessageFrames {
   private final Map<String, Receiver<?>> receivers = new ConcurrentHashMap<>();
 
   /**
-   * The (sending process, receiving actor) pairs for which a message from the wrong process has
-   * been logged. The set is bounded, so that these warnings cannot flood the log output.
+   * The (sending process, receiving actor) pairs for which {@link #checkSender} has already logged
+   * a warning. The set is bounded, so that these warnings cannot flood the log output.
    */
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 

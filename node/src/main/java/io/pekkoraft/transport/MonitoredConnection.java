@@ -3,15 +3,15 @@ package io.pekkoraft.transport;
 /**
  * An established connection with failure detection. When one end receives data, it acknowledges the
  * data no later than the next tick, either with a message of its own or with an explicit
- * acknowledgement. Longer silence indicates that one direction is broken. All times are in ticks of
- * {@link TcpTransport#now}.
+ * acknowledgement. If the acknowledgement does not arrive, one direction of the connection is
+ * probably broken. All times are in ticks of {@link TcpTransport#now}.
  */
 final class MonitoredConnection {
   private static final long ANSWERED = -1;
 
   /**
-   * The time after which an unused connection is abandoned. It is eight election timeouts, which is
-   * the longest that an election round can last.
+   * The time after which an unused connection is abandoned. It is eight election timeouts, because
+   * an election round can wait that long for its answers.
    */
   private static final int ABANDON_TICKS = 8 * TcpTransport.PATIENCE;
 

@@ -13,8 +13,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Sends and checks messages over Artery. Typed messages have no sender, so these helpers attach a
- * classic sender, from which the receiver learns the sending process.
+ * Sends messages over Artery, and checks where received messages come from. Typed messages have no
+ * sender, so these helpers attach a classic sender, from which the receiver learns the sending
+ * process.
  */
 final class OverArtery {
   private OverArtery() {}

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * <p>If the connection is silent for an election timeout, a new one is opened to replace it, and
  * undelivered messages are lost. If the new connection fails too, messages go over Artery. The old
  * connection then stays open for eight election timeouts, and is reused if the peer answers on it.
- * It is kept because new connections time out on a congested network, so closing it would leave no
- * direct connection.
+ * On a congested network every new connection times out, so the old connection may be the only
+ * direct one that can work.
  */
 final class PeerChannel {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
@@ -34,13 +34,13 @@ final class PeerChannel {
   /** Whether the peer responds on {@link #current}. Read by any thread. */
   private volatile boolean answers;
 
-  /** Whether the other end has closed a connection since the process was last reached. */
+  /** Whether the peer has closed a connection since the peer was last reached. */
   private boolean wasClosed;
 
   /**
    * Whether the peer has closed a connection and its host has then refused a new one, which
-   * indicates a crash. The flag stays set until the process is reached again, because the host may
-   * soon disappear too, and then sends no more refusals.
+   * indicates a crash. The flag stays set until the peer is reached again. It cannot depend on
+   * further refusals, because the host itself may go down soon after the crash.
    */
   private volatile boolean refuses;
 
@@ -197,7 +197,9 @@ final class PeerChannel {
 
   private void useIfSetAside(MonitoredConnection monitored) {
     if (current == null && connections.contains(monitored)) {
-      monitored.ask(transport.now()); // Otherwise it could count as unused at the next tick.
+      monitored.ask(
+          transport
+              .now()); // Pings, so that the connection does not count as silent at the next tick.
       use(monitored);
     }
   }

@@ -52,7 +52,10 @@ final class Quarantines {
   private final Map<String, Quarantine> byProcess = new LinkedHashMap<>();
   private final Deque<Long> expected = new ArrayDeque<>();
 
-  /** Gets Artery's events, and ignores the replies to probes. Null until {@link #listen}. */
+  /**
+   * Gets Artery's events. It also gets the replies to the probes of {@link #lookForSuccessor}, and
+   * ignores them. Null until {@link #listen}.
+   */
   private volatile @Nullable ActorRef<Object> listener;
 
   Quarantines(ActorSystem<?> system) {

@@ -21,10 +21,10 @@ public final class RemotingCheck {
   private static final String LARGE = "pekko.remote.artery.large-message-destinations";
   private static final String MEMBER = "/system/" + MemberActors.NAME_PREFIX;
 
-  /** The maximum overhead of a message, excluding its entries or snapshot data. */
+  /** The maximum size of a message without its entries or snapshot data. */
   private static final int MESSAGE_OVERHEAD_BYTES = 8 << 10;
 
-  /** The maximum overhead of an entry, excluding its command. */
+  /** The maximum size of an entry without its command. */
   private static final int ENTRY_OVERHEAD_BYTES = 8;
 
   /** The size of the largest message that a setting allows, split into payload and overhead. */
@@ -56,9 +56,9 @@ public final class RemotingCheck {
   }
 
   /**
-   * Checks that the largest messages between members fit the limit of {@link Transport} or a frame
-   * of Artery. Larger messages are dropped, so an oversized entry would be retried forever and
-   * block all commits.
+   * Checks that the largest messages between members fit into {@link Transport#MAX_BYTES} or into
+   * Artery's maximum frame size, whichever is greater. Larger messages are dropped, so an oversized
+   * entry would be retried forever and block all commits.
    *
    * @param group the group's name, or null if it is not known yet. If it is null and any group is
    *     configured to use Artery's large frame size, the check assumes that size

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Connection {
   /**
-   * The minimum size of the read buffer. It is large so that a read rarely fills it. After a read
-   * that fills the buffer, Netty makes another read, which usually finds nothing.
+   * The minimum size of the read buffer. It is large, so that a read rarely fills the buffer. That
+   * saves system calls: after a read that fills the buffer, Netty makes another read, which usually
+   * finds nothing.
    */
   private static final int SMALLEST_READ_BYTES = 32 << 10;
 

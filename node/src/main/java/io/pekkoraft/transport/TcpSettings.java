@@ -16,7 +16,10 @@ public record TcpSettings(long patienceNanos, long maxWaitingBytes, int mostKnow
     return patienceNanos / TcpTransport.PATIENCE;
   }
 
-  /** Returns the maximum handshake time, which allows for loading keys on a busy machine. */
+  /**
+   * Returns the longest time that a handshake may take. It is long, because loading TLS keys is
+   * slow on a busy machine.
+   */
   long handshakeNanos() {
     return patienceNanos << MOST_DOUBLINGS;
   }

@@ -39,7 +39,10 @@ public final class TcpTransport {
     /** Asks a process for its listen address, because the address is unknown or unreachable. */
     void ask(String process);
 
-    /** A process has closed its last connection for urgent messages: it may have died. */
+    /**
+     * A process has closed its last connection for {@link Traffic#URGENT} messages: it may have
+     * died.
+     */
     void closedBy(String process);
 
     /** Visits the processes that must stay connected even without traffic. */
@@ -152,8 +155,8 @@ public final class TcpTransport {
   }
 
   /**
-   * Returns whether this process switches to the connection that the peer uses, in case both
-   * processes have opened a connection.
+   * Breaks the tie when this process and the peer have both opened a connection. Returns true if
+   * this process is the one that switches to the connection that the other uses.
    */
   boolean follows(String process) {
     return self.compareTo(process) > 0;
@@ -171,8 +174,8 @@ public final class TcpTransport {
   }
 
   /**
-   * Returns whether a process responds on its connection for urgent messages. A restart of that
-   * process always makes the result false for a moment. Thread-safe.
+   * Returns whether a process responds on its connection for urgent messages. If that process
+   * restarts, the result is always false for at least a moment. Thread-safe.
    */
   public boolean answers(String process) {
     Neighbour known = neighbours.get(process);

@@ -21,7 +21,7 @@ public interface Transport {
   /** The maximum message size that both direct connections and Artery support. */
   int MAX_BYTES = Part.MAX_MESSAGE_BYTES;
 
-  /** Why a message was dropped here. */
+  /** Why this process has dropped a message. */
   enum Drop {
     /** The connection's send queue is full. */
     TOO_MUCH_WAITS,
@@ -40,7 +40,8 @@ public interface Transport {
    * Starts listening for other processes, if not listening yet. Call this before sending messages.
    * Blocks.
    *
-   * @param directory the directory in which listen addresses are stored, or null not to store them
+   * @param directory the directory in which the listen addresses of this process and its peers are
+   *     stored, or null not to store them
    * @throws IllegalStateException if listening fails; the message names the setting
    */
   static void open(ActorSystem<?> system, @Nullable Storage directory) {
@@ -157,8 +158,9 @@ public interface Transport {
   String describeQuarantine(String process);
 
   /**
-   * Suppresses the warning about a quarantine of the process with this UID. Pekko Cluster
-   * quarantines a downed process when it removes that process, so no warning is needed.
+   * Suppresses the warning about a quarantine of the process with this UID. This is meant for a
+   * process that has been downed: Pekko Cluster always quarantines such a process when it removes
+   * it, so no warning is needed.
    */
   void expectQuarantine(long uid);
 

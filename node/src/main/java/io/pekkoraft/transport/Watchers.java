@@ -31,10 +31,13 @@ final class Watchers {
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private Iterator<Watcher> round = Collections.emptyIterator();
 
-  /** The processes reported in the current polling round. */
+  /**
+   * The processes that the watchers have named in the current round. In a round, each watcher is
+   * asked once.
+   */
   private final Set<String> named = new HashSet<>();
 
-  /** The processes reported in the current or the previous round. */
+  /** The processes that the watchers have named in the current or the previous round. */
   private final Set<String> kept = new TreeSet<>();
 
   /** Returns an action that removes the watcher. */

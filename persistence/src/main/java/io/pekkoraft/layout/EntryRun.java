@@ -79,7 +79,7 @@ public final class EntryRun {
   /** Returns an estimate of the buffer size that {@link #write} needs in a {@link PiecesOutput}. */
   public static int room(List<LogEntry> entries) {
     if (entries instanceof SharedRun) {
-      return PiecesOutput.LONG_BYTES; // at most this much is copied
+      return PiecesOutput.LONG_BYTES; // only short pieces of a shared run are copied
     }
     int room = OVERHEAD_BYTES;
     for (int i = 0; i < entries.size(); i++) {

@@ -5,9 +5,10 @@ import com.esotericsoftware.kryo.kryo5.io.Output;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The fields that records and messages are made of. Each is checked the same way when it is written
- * and when it is read. Integers of variable length are base 128, lowest seven bits first; those of
- * fixed length are little-endian.
+ * Writes and reads the fields of stored records and of messages. Each field is checked the same way
+ * when it is written and when it is read. A <em>counter</em> is a non-negative integer of variable
+ * length. Integers of variable length (varints) use seven bits per byte, with the lowest bits
+ * first. Integers of fixed length are little-endian.
  */
 public final class Fields {
   private static final byte[] NO_BYTES = new byte[0];
@@ -82,7 +83,7 @@ public final class Fields {
   }
 
   /**
-   * Reads an item count, and checks that the remaining input can hold that many items, if each
+   * Reads an item count, and checks that the remaining input can hold that many items. Each item
    * takes at least {@code bytesEach} bytes.
    */
   public static int readCount(Input input, String what, int max, int bytesEach) {

@@ -24,7 +24,10 @@ public final class Frame {
 
   private Frame() {}
 
-  /** Starts a frame at the beginning of a buffer; the body is written next, then {@link #seal}. */
+  /**
+   * Starts a frame at the beginning of a buffer. The caller then writes the body, and calls {@link
+   * #seal}.
+   */
   public static void begin(Output output, byte magic, int version) {
     output.reset();
     output.writeByte(magic);

@@ -29,7 +29,10 @@ public final class Limits {
   /** The maximum length of a human-readable reason, in UTF-8 bytes. */
   public static final int MAX_REASON_BYTES = 4 << 10;
 
-  /** The maximum number of entries in one append message, or in one batch of the journal. */
+  /**
+   * The maximum number of entries in one append message, or in one batch that a member writes to
+   * disk.
+   */
   public static final int MAX_ENTRIES = 1 << 20;
 
   /** The maximum size of one record or message, in bytes. */

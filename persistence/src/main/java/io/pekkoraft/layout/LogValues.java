@@ -19,8 +19,8 @@ public final class LogValues {
   private static final int MIN_MEMBER_BYTES = 11;
 
   /**
-   * Marks the extended layout of a configuration; see {@link #writeConfiguration}. It stands where
-   * the short layout has its voter count, which is never 0.
+   * The first byte of a configuration in the extended layout; see {@link #writeConfiguration}. The
+   * short layout begins with the number of voters instead, which is never 0.
    */
   private static final int EXTENDED_LAYOUT = 0;
 
@@ -126,8 +126,8 @@ public final class LogValues {
   }
 
   /**
-   * Writes the position, the chain hash (8 bytes), the configuration, the file name, the length (a
-   * counter) and the content hash.
+   * Writes a snapshot's position, chain hash (8 bytes), configuration, file name, size in bytes (a
+   * counter) and content hash.
    */
   public static void writeSnapshot(Output output, SnapshotDescriptor snapshot) {
     writePosition(output, snapshot.position());

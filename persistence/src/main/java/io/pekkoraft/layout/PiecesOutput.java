@@ -3,7 +3,9 @@ package io.pekkoraft.layout;
 import com.esotericsoftware.kryo.kryo5.io.Output;
 import java.util.Arrays;
 
-/** An output that references long arrays instead of copying them, and produces {@link Pieces}. */
+/**
+ * A Kryo output that references long arrays instead of copying them, and produces {@link Pieces}.
+ */
 public final class PiecesOutput extends Output {
   /** Shorter arrays are copied, because that is as cheap as referencing them. */
   static final int LONG_BYTES = 1024;
@@ -29,7 +31,7 @@ public final class PiecesOutput extends Output {
   @Override
   public void writeBytes(byte[] bytes, int offset, int length) {
     if (length < bytes.length) {
-      super.writeBytes(bytes, offset, length); // copy, because the caller may reuse the array
+      super.writeBytes(bytes, offset, length); // part of a buffer that the caller may reuse
     } else {
       referenceOrCopy(bytes, offset, length);
     }

@@ -35,7 +35,7 @@ public sealed interface SessionRequest {
    * @param number the command's sequence number in the session. A retry uses the same number
    * @param unanswered the lowest sequence number for which the client has no answer yet
    */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Command(long session, long number, long unanswered, byte[] command)
       implements SessionRequest {
     @Override
@@ -46,7 +46,10 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** Renews the session, and acknowledges the replies below {@code unanswered}. */
+  /**
+   * Renews the session, and acknowledges the replies to all commands with a number below {@code
+   * unanswered}.
+   */
   record KeepAlive(long session, long unanswered) implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -63,7 +66,7 @@ public sealed interface SessionRequest {
   }
 
   /** A command with an idempotency key. Any client may retry it until the key expires. */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Keyed(String key, long timeToLiveNanos, byte[] command) implements SessionRequest {
     /**
      * @throws IllegalArgumentException if the key or the time to live is invalid
@@ -97,7 +100,10 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** Advances the log time. The leader appends it when a deadline has passed. */
+  /**
+   * Advances the log time. The leader appends this request when something is due, such as a timer
+   * or the expiry of a session.
+   */
   record Tick() implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -106,7 +112,7 @@ public sealed interface SessionRequest {
   }
 
   /** A command without a session, which the leader stamps with the log time. */
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Timed(byte[] command) implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -117,7 +123,7 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** An effect of the state machine has been carried out. */
+  /** Records that an effect of the state machine has been carried out. */
   record EffectDone(long index, long number) implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -138,11 +144,11 @@ public sealed interface SessionRequest {
   }
 
   /**
-   * Records the epoch in the log. From then on, effect ids include the epoch, and sessions get a
-   * reserve of memory that idempotency keys cannot use.
+   * Records the epoch in the log. From then on, effect ids include the epoch. The same entry also
+   * reserves some memory for sessions, so that idempotency keys cannot use all of it.
    *
    * @param fromIndex pending effects of the entries from this index on also get the epoch in their
-   *     ids. Their ids can still change, because those effects have not been carried out yet
+   *     ids. Their ids may safely change, because those effects have not been carried out yet
    */
   record NameEpoch(long fromIndex, long epoch) implements SessionRequest {
     @Override
@@ -155,7 +161,7 @@ public sealed interface SessionRequest {
 
   /**
    * Gives idempotency keys a memory limit of their own, separate from that of sessions. From then
-   * on, each key is also counted with a smaller overhead.
+   * on, the group also assumes a smaller memory overhead per key when it checks the limit.
    */
   record LimitKeys(long bytes) implements SessionRequest {
     @Override

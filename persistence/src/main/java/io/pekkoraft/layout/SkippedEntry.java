@@ -9,8 +9,9 @@ import java.util.Set;
 
 /**
  * The payload of an entry of kind {@link LogEntry.Kind#SKIP}: the index (a variable-length integer)
- * and the chain hash (8 bytes) of the entry that is to be skipped. The hash distinguishes that
- * entry from any other entry that has replaced it at the same index.
+ * and the {@linkplain io.pekkoraft.log.ChainHash chain hash} (8 bytes) of the entry that is to be
+ * skipped. The hash distinguishes that entry from any other entry that has replaced it at the same
+ * index.
  */
 public record SkippedEntry(long index, long chainHash) {
   private static final int MAX_BYTES = 9 + Long.BYTES;

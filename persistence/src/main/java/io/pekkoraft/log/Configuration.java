@@ -185,8 +185,8 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
 
   /**
    * Returns a copy in which the given member is a learner, whatever it was before. Pass {@code
-   * member.onlyLearning(true)} to make it a permanent learner. Otherwise the autopilot may promote
-   * the member, and it may rejoin as a voter after losing its disk.
+   * member.onlyLearning(true)} to make it a permanent learner. Otherwise the leader may promote the
+   * member automatically, and the member may rejoin as a voter after losing its disk.
    *
    * @throws IllegalArgumentException if no voter would remain
    */
@@ -351,7 +351,10 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return !outgoing.isEmpty();
   }
 
-  /** Returns a copy to which the new members of {@code wanted} are added as learners. */
+  /**
+   * Returns a copy that also has, as learners, those members of {@code wanted} that this
+   * configuration lacks.
+   */
   public Configuration admitting(Configuration wanted) {
     List<Member> more = new ArrayList<>(learners);
     for (Member member : wanted.members()) {
@@ -374,9 +377,9 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   /**
    * Returns a copy without the replaced members. A member is {@linkplain #replacedBy replaced} if
    * {@code wanted} lists its id with another incarnation. A replaced voter is removed. A replaced
-   * learner is exchanged for its new incarnation at once, and keeps its {@code onlyLearns} flag.
-   * That is safe because learners do not vote. If the remaining voters would not be a majority,
-   * this configuration is returned unchanged.
+   * learner is exchanged for its new incarnation at once, which is safe because learners do not
+   * vote. The learner keeps its {@code onlyLearns} flag. If the remaining voters would not be a
+   * majority, this configuration is returned unchanged.
    */
   public Configuration makingRoomFor(Configuration wanted) {
     List<NodeId> replaced = replacedBy(wanted);

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param previous the position of the entry before the sequence, or {@link LogPosition#ZERO} at the
  *     start of the log
- * @param previousHash the chain hash of that entry
+ * @param previousHash the {@linkplain LogEntry#hash chain hash} of that entry
  * @param entries the entries, possibly none. The list is shared, not copied
  */
 @StableApi

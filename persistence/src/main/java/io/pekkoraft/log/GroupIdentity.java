@@ -17,8 +17,8 @@ import org.apache.pekko.annotation.InternalApi;
 @StableApi
 public record GroupIdentity(String cluster, String group, long incarnation) {
   /**
-   * A recovered or restored group starts at the first multiple of this number that is above the old
-   * group's term.
+   * The initial term of a recovered or restored group is the first multiple of this number that is
+   * above the old group's term.
    */
   @InternalApi public static final long TERMS = 1_000_000_000;
 
@@ -32,22 +32,23 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
 
   /**
    * The Unix time (January 2038) at which the encoded creation time wraps around. From then on, one
-   * extra period is added for a group's first successor, so that it still ranks above a first
-   * successor that was created earlier.
+   * extra {@link #PERIOD} is added to the upper 32 bits of a group's first successor. So that
+   * successor still counts as newer than one that was created from the same group before the
+   * wrap-around.
    */
   private static final long NEXT_PERIOD_BEGINS = 4 * PERIOD;
 
   /**
    * The minimum increase of the upper 32 bits for a group's first successor. Older builds added a
-   * random value of up to 2^20 per recovery, so this increase is at least as large as that of
-   * sixteen such recoveries.
+   * random value of up to 2^20 per recovery. With this minimum, a new successor counts as newer
+   * than a group that such a build has recovered up to sixteen times.
    */
   private static final long ABOVE_EARLIER_BUILDS = 1 << 24;
 
   /**
-   * The tolerated clock error in seconds (12 days). If the clock is behind the predecessor's
-   * creation time by less than this, the clock is taken to be slow, rather than almost a whole
-   * period ahead.
+   * The tolerated clock error in seconds (12 days). Creation times wrap around, so a clock that
+   * shows a time shortly before the predecessor's creation could be either slow or almost a whole
+   * {@link #PERIOD} ahead. Within this tolerance, it is taken to be slow.
    */
   private static final long CLOCK_ERROR = 1 << 20;
 
@@ -66,7 +67,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
    * successors, the new group also replaces those that were created in an earlier second.
    *
    * @param time when the new group begins
-   * @param isFirst whether this is the original, random incarnation, which encodes no time
+   * @param isFirst whether this identity has the group's original, random incarnation, which
+   *     encodes no time
    */
   @InternalApi
   public GroupIdentity successor(Instant time, boolean isFirst) {
@@ -95,9 +97,9 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
 
   /**
    * Returns the incarnation for a copy of a group in a cluster with another name. The lower 32 bits
-   * change, so clients do not mistake the copy for a successor. The result is deterministic,
-   * because the copied state still records the original group's epochs, and the copy has to map
-   * them to its own.
+   * change, so clients do not mistake the copy for a successor. The result must be deterministic,
+   * because the copied state still records epochs of the original group, and the copy has to
+   * compute its own epochs from them.
    */
   @InternalApi
   public static long copiedTo(String cluster, long incarnation) {

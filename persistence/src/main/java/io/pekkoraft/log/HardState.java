@@ -28,8 +28,8 @@ public record HardState(
     boolean needsReadmission,
     List<MemberStart> starts) {
   /**
-   * The maximum size of {@link #starts}. It exceeds the size of any group, so that only the oldest
-   * starts of former members are evicted.
+   * The maximum size of {@link #starts}. It exceeds the size of any group, so that only the records
+   * of former members are evicted, oldest first.
    */
   private static final int STARTS_REMEMBERED = 64;
 

@@ -6,15 +6,15 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that a member persists in its journal. At startup, the member replays these events to
- * rebuild its log.
+ * An event that a member persists in its own Pekko Persistence journal. At startup, the member
+ * replays these events to rebuild its log.
  */
 @StableApi
 @DoNotInherit
 public sealed interface JournalEvent {
 
   /**
-   * The first event of every journal, which names its owner.
+   * The first event of every journal, which names the member that owns the journal.
    *
    * @param group the group
    * @param node the member
@@ -30,7 +30,8 @@ public sealed interface JournalEvent {
    *
    * @param hardState the whole {@link HardState}, not only its changes, so that the term and the
    *     vote can be read from the newest batch alone
-   * @param snapshot a received snapshot that replaces the log so far, or null
+   * @param snapshot a snapshot that was received from another member and replaces all earlier log
+   *     entries, or null
    * @param truncateFrom the first index to remove before appending, or 0 to remove nothing
    * @param entries the consecutive entries to append
    */

@@ -78,8 +78,8 @@ public final class LogEntry {
   private static final int OVERHEAD_BYTES = 80;
 
   /**
-   * Session entries up to this size always keep their payload in memory, because the protocol may
-   * have to read them.
+   * Session entries up to this size always keep their payload in memory. They may be control
+   * entries rather than commands, and the protocol has to read those.
    */
   private static final int MAX_CONTROL_ENTRY_BYTES = 32;
 
@@ -198,7 +198,7 @@ public final class LogEntry {
   /**
    * Returns the payload. The array is shared, so do not modify it.
    *
-   * @throws IllegalStateException if the command is only in the journal and not in memory
+   * @throws IllegalStateException if the command is only on disk and not in memory
    */
   public byte[] payload() {
     if (isUnloaded()) {
@@ -207,7 +207,7 @@ public final class LogEntry {
     return payload;
   }
 
-  /** Returns the length of the payload, even if it is only in the journal. */
+  /** Returns the length of the payload, even if the payload is only on disk. */
   public int payloadBytes() {
     return payloadBytes;
   }
@@ -229,8 +229,8 @@ public final class LogEntry {
   }
 
   /**
-   * Returns the chain hash of the previous entry. With it, a sequence that starts at this entry can
-   * be verified without the earlier entries.
+   * Returns the chain hash of the previous entry. With that hash, a sequence of entries that starts
+   * at this entry can be verified without the earlier entries.
    */
   public long previousHash() {
     return previousHash;

@@ -7,7 +7,8 @@ import io.pekkoraft.annotation.StableApi;
  *
  * @param id the member's name
  * @param incarnation the identity of its data directory. A node whose disk was wiped returns with
- *     the same name but another incarnation, so its votes and acknowledgements do not count
+ *     the same name but another incarnation. It is then no longer this member, so its votes and
+ *     acknowledgements do not count
  * @param address the address of its actor system, in the form {@code pekko://system@host:port}
  * @param witness true if the member votes and acknowledges entries, but stores no commands or state
  *     and never becomes the leader. This flag cannot change as long as the member keeps its data
@@ -30,7 +31,8 @@ public record Member(
   }
 
   /**
-   * Returns a placeholder for a permanent learner whose process has not yet joined under this name.
+   * Returns a placeholder for a permanent learner with this name, whose process has not joined the
+   * group yet.
    */
   public static Member toLearn(NodeId id) {
     return new Member(id, 0, "", false, true);

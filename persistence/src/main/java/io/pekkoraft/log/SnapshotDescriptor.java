@@ -7,13 +7,14 @@ import io.pekkoraft.annotation.StableApi;
  * contains it.
  *
  * @param position the last entry that the snapshot includes (Raft 7)
- * @param chainHash the chain hash of that entry
+ * @param chainHash the {@linkplain LogEntry#hash chain hash} of that entry
  * @param configuration the members at that entry
  * @param file the name of the file in the node's snapshot directory, or an empty string if there is
  *     no file, as on a witness. Each node generates its own file names, and never uses a file name
  *     from another node as a path
  * @param length the size of the snapshot in bytes
- * @param contentHash the hash of its bytes in hexadecimal, which is equal for equal content
+ * @param contentHash the hash of the snapshot's bytes in hexadecimal, which is equal for equal
+ *     content
  */
 @StableApi
 public record SnapshotDescriptor(

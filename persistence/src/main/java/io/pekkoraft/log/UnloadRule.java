@@ -5,10 +5,10 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when commands are {@linkplain LogEntry#unloaded unloaded} from the heap. The log may grow
- * to half the size of the newest snapshot before the next snapshot is written (thesis 5.1.2), which
- * keeps the snapshot cost per command constant. With a large state, such a log may not fit into the
- * heap.
+ * Decides when commands are {@linkplain LogEntry#unloaded unloaded} from the heap. An unloaded
+ * command is kept only on disk. The log may grow to half the size of the newest snapshot before the
+ * next snapshot is written (thesis 5.1.2). This keeps the snapshot cost per command constant. With
+ * a large state, such a log may not fit into the heap.
  *
  * @param heapBytes the heap budget of the log
  */
@@ -28,14 +28,15 @@ public record UnloadRule(long heapBytes) {
     return half > heapBytes ? half : 0;
   }
 
-  /** Returns a new {@link Start}, to be used for one recovery. */
+  /** Returns a new {@link Start}, to be used for one replay of the log at startup. */
   public Start start() {
     return new Start(this);
   }
 
   /**
-   * Decides which commands a recovery leaves on disk. These are the commands after a large
-   * snapshot, and any backlog of unapplied commands that does not fit into the heap.
+   * Decides which commands stay on disk when a member replays its log at startup. These are the
+   * commands after a large snapshot, and any backlog of unapplied commands that does not fit into
+   * the heap.
    */
   public static final class Start {
     private final UnloadRule rule;

@@ -14,9 +14,9 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Closes Artery's outbound connections in the way that Artery closes idle ones: without a
- * quarantine, and without losing system messages. Pekko has no API for that, so this class uses its
- * internals.
+ * Closes Artery's outbound connections in the same way as Artery itself closes idle connections:
+ * without a quarantine, and without losing system messages. Pekko has no API for that, so this
+ * class uses its internals.
  */
 final class ArteryStreams {
   private static final int CONTROL_QUEUE = 0;

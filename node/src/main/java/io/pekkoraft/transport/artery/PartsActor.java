@@ -16,7 +16,10 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * path.
  */
 public final class PartsActor extends AbstractBehavior<Object> {
-  /** The dot prevents a clash with the actor name of any member. */
+  /**
+   * The actor's name. It cannot clash with a member's actor, whose name has a hyphen in place of
+   * this dot.
+   */
   public static final String NAME = "pekko-raft.parts";
 
   private static final long MAX_BYTES = 4L * Part.MAX_MESSAGE_BYTES;

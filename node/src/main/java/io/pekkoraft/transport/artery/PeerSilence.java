@@ -3,10 +3,10 @@ package io.pekkoraft.transport.artery;
 /**
  * Decides when to replace Artery's connections to one peer. While the peer does not answer a probe
  * message, the caller tests the peer's port by trying to connect to it. The connections are
- * replaced when the port becomes reachable again after a network partition. Replacing them loses
- * their queued messages, so they are kept for a slow or frozen peer, whose port stays reachable.
- * They are also kept if the peer answers probes while connection attempts time out, as on a
- * congested network.
+ * replaced when the port becomes reachable again after a network partition. Replacing the
+ * connections loses their queued messages. So they are kept if the peer is only slow or frozen, in
+ * which case its port stays reachable. They are also kept if the peer answers probes while
+ * connection attempts time out, as on a congested network.
  */
 final class PeerSilence {
   enum Step {

@@ -64,8 +64,9 @@ public final class Reconnector {
             system.systemActorOf(
                 Behaviors.setup(context -> new Reconnector(context, streams).behavior()),
                 "pekko-raft.reconnector",
-                // Pekko's TCP uses this dispatcher too. If the dispatcher stalls, this actor stalls
-                // as well, so it does not mistake the failed connection attempts for a partition.
+                // This actor tests ports with Pekko's TCP extension, which runs on the same
+                // dispatcher. If the dispatcher stalls, this actor stalls as well, so it does not
+                // mistake connection attempts that time out for a partition.
                 DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher"));
       }
     } catch (ReflectiveOperationException | LinkageError unknown) {

@@ -51,8 +51,8 @@ public final class HostResolver {
   /**
    * Creates a resolver with the system's configuration.
    *
-   * @param connectTimeoutNanos the connect timeout. A DNS query gets a quarter of it, to leave time
-   *     for the fallback
+   * @param connectTimeoutNanos the timeout for connecting to a host. A DNS query gets a quarter of
+   *     it, to leave time for the JVM's resolver
    */
   public static HostResolver ofThisMachine(long connectTimeoutNanos) {
     long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(connectTimeoutNanos) / 4);

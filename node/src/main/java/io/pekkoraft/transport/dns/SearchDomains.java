@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * The domains that the system's resolver appends to a host name, and the order in which it tries
  * the resulting names, as resolv.conf(5) describes.
  *
- * @param ndots a name with fewer dots is first tried with the search domains appended
+ * @param ndots a name that has fewer dots than this number is first tried with the search domains
+ *     appended
  */
 record SearchDomains(List<String> domains, int ndots) {
   private static final Pattern NDOTS = Pattern.compile("ndots:(\\d{1,9})");

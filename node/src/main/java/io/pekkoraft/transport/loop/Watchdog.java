@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the stack of the members' thread when it is blocked. The watchdog counts checks instead of
- * reading a clock, so a pause of the whole process is not mistaken for a blocked thread.
+ * Logs the stack of the thread that runs the members' actors when that thread is blocked. The
+ * watchdog counts checks instead of reading a clock, so a pause of the whole process is not
+ * mistaken for a blocked thread.
  */
 final class Watchdog {
   private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the certificate that a process presents, and warns once a day when it is about to
- * expire. For a certificate chain, it monitors the certificate that expires first. Thread-safe.
+ * Monitors the TLS certificate that a process presents, and warns once a day when the certificate
+ * is about to expire. For a certificate chain, it monitors the certificate that expires first.
+ * Thread-safe.
  */
 public final class CertificateExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);

@@ -11,9 +11,10 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
 /**
- * Determines the certificates that a provider presents to new connections, which may differ from
- * the files on disk. Providers have no method for that, so this class starts an in-memory handshake
- * between two engines. It stops after the ClientHello, before any certificate is validated.
+ * Determines the certificates that an {@link SSLEngineProvider} presents to new connections, which
+ * may differ from the files on disk. Providers have no method for that, so this class starts an
+ * in-memory handshake between two engines. The handshake stops after the ClientHello, before any
+ * certificate is validated.
  */
 final class ShownCertificates {
   private ShownCertificates() {}

@@ -166,9 +166,9 @@ public final class Tls {
     }
 
     /**
-     * Checks the peer's certificate. It must either name the host in the given Artery address, or
-     * name the same hosts as the local certificate. Returns the reason for rejecting it, or null if
-     * it is acceptable.
+     * Checks the peer's certificate. It must be valid for the host of the given Artery address, or
+     * for exactly the same hosts as the local certificate. Returns the reason for rejecting it, or
+     * null if it is acceptable.
      */
     public @Nullable String objection(String process) {
       SSLSession session = engine().getSession();
