@@ -263,7 +263,7 @@ class ClusterTest {
   }
 
   @Test
-  void states_can_be_compared_by_a_view_instead_of_their_snapshots() {
+  void states_can_be_compared_by_a_custom_function_instead_of_by_their_snapshots() {
     Cluster salted =
         RaftTestKit.of(Ledger.Salted::new).comparedBy(Ledger.Salted.class, Ledger::total).start();
     salted.call(salted.awaitLeader(), ONE);
@@ -361,7 +361,7 @@ class ClusterTest {
   }
 
   @Test
-  void a_request_to_resign_can_be_injected_as_the_read_index_reply_that_encodes_it() {
+  void an_injected_read_index_reply_with_round_zero_is_decoded_as_a_resignation_request() {
     Cluster group = Cluster.of(3);
     group.drop(PeerMessage.AppendReply.class); // so that the leader gets no lease
     group.drop(PeerMessage.HeartbeatReply.class);
@@ -412,6 +412,6 @@ class ClusterTest {
     busy.elapse(3_000);
     assertThat(busy.choices().story().text())
         .contains("becomes leader", "hold VoteRequest")
-        .hasLineCount(9); // the heading, these two lines, and the last six requests
+        .hasLineCount(9); // the heading, the two lines checked above, and the last six requests
   }
 }

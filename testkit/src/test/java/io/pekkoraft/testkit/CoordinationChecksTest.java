@@ -32,7 +32,7 @@ class CoordinationChecksTest {
     final SimulatedSession holder;
     final SimulatedSession other;
 
-    /** The token under which the holder acts. */
+    /** The fencing token of the session that runs the singleton. */
     final long token;
 
     RunningSingleton() {

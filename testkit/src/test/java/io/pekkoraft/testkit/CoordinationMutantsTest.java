@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Each test injects a known bug into the lease protocol, which the random runs must find. */
+/**
+ * Each test injects a known bug into the lease protocol, and expects the random runs to find that
+ * bug.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("mutants")
 class CoordinationMutantsTest {
@@ -66,7 +69,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void an_instance_that_does_not_check_its_lease_is_detected() {
+  void a_singleton_instance_that_does_not_check_its_lease_is_detected() {
     assertFound(
         "the gate is open always",
         () ->
@@ -199,7 +202,7 @@ class CoordinationMutantsTest {
   }
 
   @Test
-  void a_leader_that_renews_a_lease_while_revoking_it_is_detected() {
+  void a_leader_that_renews_a_lease_while_it_is_revoking_that_lease_is_detected() {
     assertFound(
         "nobody is withheld",
         () ->

@@ -81,7 +81,9 @@ class CoordinationScenarioTest {
     }
   }
 
-  /** Isolates the lease holder while its instance handles messages continuously. */
+  /**
+   * Isolates the lease holder while its instance of the singleton handles messages continuously.
+   */
   static CoordinationSimulation holderIsCutOff(long seed, CoordinationFaults faults) {
     CoordinationSimulation world = world(seed, 0, 1, faults);
     world.setLongestGap(1_000_000);
@@ -140,8 +142,9 @@ class CoordinationScenarioTest {
   }
 
   /**
-   * Returns the time from the holder's crash to the successor's first message, or -1 if {@code
-   * leads} does not match whether the holder is the leader.
+   * Crashes the lease holder, and returns the time until its successor handles a message. {@code
+   * leads} says whether the holder should be the leader. If the seed produces the other case, the
+   * method returns -1.
    */
   private static long millisToSuccessor(long seed, boolean leads) {
     CoordinationSimulation world = world(seed, 0, 1);

@@ -29,7 +29,7 @@ class CopiedMemberTest {
   private SimulatedMember moved;
 
   @BeforeEach
-  void a_is_moved_and_only_b_knows() {
+  void member_a_is_moved_and_only_member_b_knows_its_new_address() {
     simulation.nodes().forEach(SimulatedMember::start);
     assertThat(commits(b)).isTrue();
     a.crash();
@@ -125,7 +125,7 @@ class CopiedMemberTest {
   }
 
   @Test
-  void each_process_raises_only_one_alarm() {
+  void each_process_raises_only_one_alarm_about_the_duplicate() {
     a.start();
     simulation.elapse(SECOND.multipliedBy(60));
 

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Counts the flushes and round trips that one request has to wait for, one after the other. Nothing
- * else takes virtual time, so both counts can be read from the latency. A wait for a timer would
- * show in the latency too.
+ * Counts the flushes and round trips that one request has to wait for, one after the other. In this
+ * simulation only flushes and round trips take time, so both counts can be derived from the
+ * request's latency. If the request waited for a timer, the latency would reveal that too.
  */
 class CriticalPathTest {
   private static final long FLUSH_NANOS = 1_000_000;
@@ -29,7 +29,8 @@ class CriticalPathTest {
     READ,
     LEASE_READ,
     /**
-     * A linearizable read while a write that a follower has forwarded is only on the leader's disk.
+     * A linearizable read during a write. A follower has forwarded that write, and so far only the
+     * leader has it on disk.
      */
     READ_BESIDE_WRITE
   }

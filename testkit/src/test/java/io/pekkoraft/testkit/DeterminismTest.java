@@ -281,8 +281,8 @@ class DeterminismTest {
   }
 
   /**
-   * A state machine that throws once it has applied two commands. Each test chooses the method that
-   * throws.
+   * A state machine that throws after it has applied two commands. Each test chooses the method
+   * that throws.
    */
   private static class Throwing extends Words {
     void afterTwo() {

@@ -60,13 +60,13 @@ class DifferentStateTest {
   }
 
   /**
-   * The leader can tell that a majority contradicts it only if both followers report the same
-   * applied index.
+   * The leader can tell that a majority contradicts it only if both followers report a hash for the
+   * same applied index. Continuous writes make that less likely.
    */
   @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"APPLICATION", "PARTITION"})
-  void a_leader_with_a_different_state_hands_over_even_while_a_follower_keeps_writing(
+  void a_leader_whose_state_differs_gives_up_leadership_even_while_a_follower_keeps_writing(
       GroupPolicy policy) {
     Cluster cluster = RaftTestKit.of(() -> new Machine(7)).settings(Cluster.SETTINGS).start();
     cluster.simulator().options().usePolicy(policy);

@@ -18,8 +18,8 @@ class DifferentTimeoutsTest {
   private final Cluster cluster = Cluster.of(3, OLD, 1);
 
   /**
-   * The simulator also checks at each step that no lease is valid once a leader of a later term
-   * exists.
+   * The simulator also checks at each step that a leader's lease is never valid while a leader of a
+   * later term exists.
    */
   @Test
   void no_successor_is_elected_while_the_lease_of_an_isolated_leader_lasts() {

@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random runs of downing. {@code -Draft.downing.seeds} sets their number. */
+/** Random runs of downing. {@code -Draft.downing.seeds} sets the number of runs. */
 class DowningSwarmTest {
 
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Tries all 1,024 ways to cut some of the links between five members, each for 20 seconds. A graph
- * is the set of links that remain. L1 to L7 are the simulator's liveness checks.
+ * is the set of links that remain. L1 to L7 are the labels of the simulator's liveness checks.
  *
  * <ul>
  *   <li>A leader that still reaches a quorum keeps its term and commits in every second (L7).

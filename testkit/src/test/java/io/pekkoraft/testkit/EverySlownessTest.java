@@ -40,8 +40,8 @@ class EverySlownessTest {
   private static final int ELECTION_LIMIT = 300;
 
   /**
-   * The number of election timeouts for which a leader must stay in office. It exceeds the longest
-   * election round.
+   * The number of election timeouts for which a leader must stay in office. This time is longer
+   * than the longest election round.
    */
   private static final int TENURE = 17;
 
@@ -61,7 +61,10 @@ class EverySlownessTest {
     }
   }
 
-  /** Varies the delay in each direction, both flush times, and whether one member lags. */
+  /**
+   * The leader of three members crashes. The test varies the delay in each direction between the
+   * two survivors, their flush times, and whether one of them lacks an entry.
+   */
   @Test
   void two_members_replace_their_leader() {
     for (int[] speeds : combinations(4)) {
@@ -120,8 +123,8 @@ class EverySlownessTest {
   }
 
   /**
-   * Cuts all links after each event in turn, from the start of the group until its first leader
-   * commits.
+   * Each run cuts all links after a different simulation event. The runs cover every event from the
+   * start of the group until its first leader commits.
    */
   @Test
   void an_outage_alone_never_lengthens_a_round() {

@@ -28,7 +28,7 @@ class FaultModelTest {
   }
 
   @Test
-  void each_row_has_either_counters_or_a_reference() {
+  void each_fault_has_either_simulation_counters_or_a_note_about_other_tests() {
     assertThat(FaultModel.ROWS)
         .allMatch(row -> row.counters().isEmpty() != row.elsewhere().isEmpty());
   }

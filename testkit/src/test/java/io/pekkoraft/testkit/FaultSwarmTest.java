@@ -16,8 +16,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /**
  * Random runs under faults. {@code -Draft.swarm.seeds=N} sets the number of seeds, {@code
  * -Draft.seed.first=S} the first seed, and {@code -Draft.minutes=M} a duration. {@code
- * -Draft.seed.step=8} runs every eighth seed. With 6 as the first seed, this step selects the runs
- * in which clients read continuously.
+ * -Draft.seed.step=8} runs every eighth seed. Clients read continuously in seeds 6, 14, 22 and so
+ * on, so a step of 8 from seed 6 selects only those runs.
  */
 @Tag("slow")
 class FaultSwarmTest {
@@ -29,7 +29,9 @@ class FaultSwarmTest {
   private static final int MINUTES = Integer.getInteger("raft.minutes", 0);
   private static final int SAMPLE = Math.max(8, SEEDS / 100);
 
-  /** The number of seeds in the short sweep. A sweep is one run for each seed in a range. */
+  /**
+   * The number of seeds in the short sweep. A sweep consists of one run for each seed in a range.
+   */
   private static final int SHORT_SWEEP_SEEDS = 40;
 
   /**

@@ -14,10 +14,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Plays the flushes and messages of a {@link ForwardedWrite} in every possible order. An order may
- * also contain one other event, such as a restart, at any position. Every prefix of an order is
- * played too, which simulates the loss of the remaining messages. If several orders look the same
- * to the leader and to the follower, only one of them is played.
+ * A follower forwards a write to the leader ({@link ForwardedWrite}). The tests play the resulting
+ * flushes and messages in every possible order. An order may also contain one other event, such as
+ * a restart, at any position. Every prefix of an order is played too, which simulates the loss of
+ * the remaining messages. If several orders look the same to the leader and to the follower, only
+ * one of them is played.
  */
 @Tag("sweep")
 class FollowerCommitSearchTest {

@@ -30,19 +30,20 @@ class ForwardedOnceTest {
    * request's entry arrives after the snapshot, and the leader's reply is lost.
    */
   @Test
-  void a_request_included_in_a_fetched_state_is_not_proposed_again() {
+  void a_request_that_a_fetched_snapshot_includes_is_not_proposed_again() {
     String leader = cluster.awaitLeader();
     String member = cluster.others(leader).get(0);
     Hold<HeartbeatReply> heartbeatReplies = cluster.hold(HeartbeatReply.class, member, leader);
     Operation poison = cluster.propose(leader);
     cluster.simulator().poison().add(poison.id(), cluster.member(member));
-    cluster.await("it stops", TIMEOUT, () -> cluster.status(member).stopped() != null);
+    cluster.await(
+        "the follower stops applying", TIMEOUT, () -> cluster.status(member).stopped() != null);
 
     Hold<AppendEntries> log = cluster.hold(AppendEntries.class, leader, member);
     Hold<SnapshotPart> state = cluster.hold(SnapshotPart.class, leader, member);
     Hold<ForwardReply> answer = cluster.hold(ForwardReply.class, leader, member);
     Operation forwarded = cluster.propose(member);
-    cluster.await("it is done", TIMEOUT, () -> !answer.messages().isEmpty());
+    cluster.await("the leader has replied", TIMEOUT, () -> !answer.messages().isEmpty());
     heartbeatReplies.end();
     SnapshotPart part;
     SnapshotDescriptor snapshot;
@@ -74,7 +75,8 @@ class ForwardedOnceTest {
     String next = cluster.others(leader).get(1);
     Operation poison = cluster.propose(leader);
     cluster.simulator().poison().add(poison.id(), null);
-    cluster.await("it stops", TIMEOUT, () -> cluster.status(member).stopped() != null);
+    cluster.await(
+        "the follower stops applying", TIMEOUT, () -> cluster.status(member).stopped() != null);
     StoppedApplying stopped = Objects.requireNonNull(cluster.status(member).stopped());
     cluster.elapse(500); // until the leader knows the members' snapshot indexes
 
@@ -87,7 +89,7 @@ class ForwardedOnceTest {
                 cluster.member(member),
                 new SkippedEntry(stopped.index(), stopped.chainHash()),
                 TIMEOUT);
-    cluster.await("it is forwarded", TIMEOUT, () -> !request.messages().isEmpty());
+    cluster.await("the request is forwarded", TIMEOUT, () -> !request.messages().isEmpty());
     cluster.isolate(member);
     for (String successor : List.of(next, leader)) {
       cluster.transfer(Objects.requireNonNull(cluster.leader()), successor);

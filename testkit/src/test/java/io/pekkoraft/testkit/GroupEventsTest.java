@@ -51,7 +51,10 @@ class GroupEventsTest {
             });
   }
 
-  /** The follower times out while it is cut off, but the group's leader and term stay the same. */
+  /**
+   * The follower's election timer fires while the follower is cut off, but the group's leader and
+   * term stay the same.
+   */
   @Test
   void a_reconnected_follower_publishes_the_same_leader_again() {
     String leader = cluster.awaitLeader();

@@ -119,7 +119,8 @@ class HungMemberTest {
   }
 
   /**
-   * The leader has applied every committed entry, but needs a snapshot to free space in its log.
+   * The leader has applied every committed entry, so its state machine is not behind. But the
+   * leader cannot free space in its log until the state machine writes a snapshot.
    */
   @Test
   void a_leader_with_a_full_log_hands_over_if_its_snapshot_hangs() {

@@ -14,8 +14,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Interrupts the transfer of a large snapshot from one follower to the other, after half of it has
- * arrived.
+ * One follower fetches a large snapshot from the other follower. Each test interrupts the transfer
+ * after half of the snapshot has arrived.
  */
 class InterruptedFetchTest {
   private static final int STATE_BYTES = 64 * 1024;
@@ -106,8 +106,8 @@ class InterruptedFetchTest {
   }
 
   /**
-   * The group cannot commit until the fetching member catches up. So the leader must write its
-   * snapshot again, although it has applied no new command.
+   * The group cannot commit until the fetching member catches up. So the leader must replace its
+   * unreadable snapshot at the same index, without waiting for a new command to be applied.
    */
   @Test
   void the_leader_replaces_its_unreadable_snapshot_when_no_other_member_can_send_one() {

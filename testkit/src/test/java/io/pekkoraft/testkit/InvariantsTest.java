@@ -63,7 +63,10 @@ class InvariantsTest {
           "TimerChecks",
           "VersionChecks");
 
-  /** Matches an invariant's name in source code, by its prefix or by the surrounding call. */
+  /**
+   * Patterns that find the names of invariants in source code. They recognize a name by its prefix,
+   * or by the method call that it is passed to.
+   */
   private static final List<Pattern> NAMES =
       List.of(
           Pattern.compile("\"((?:I\\d+ |L\\d |conduct: )[^\"]+)\""),

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * When the state is large, members keep the log entries that an absent member misses, so that it
- * needs no snapshot. They also commit their stores at different times.
+ * When the state is large, members keep the log entries that an absent member misses, so that the
+ * absent member needs no snapshot when it returns. Members with a large state also commit their
+ * stores at different times.
  */
 @Tag("slow")
 class KeptLogTest {
@@ -40,7 +41,7 @@ class KeptLogTest {
   private final List<Long> commits = new ArrayList<>();
   private int restores;
 
-  /** Counts the commands, and reports a size that the test has chosen. */
+  /** Counts the commands, and pretends that its store has the size that the test has chosen. */
   private final class Count implements StateMachine, DurableState {
     private final String member;
     private final long sizeBytes;
@@ -169,7 +170,8 @@ class KeptLogTest {
     cluster.crash(absent);
     cluster.heal();
     write(cluster, cluster.others(absent), 400);
-    // The next leader starts probing at an index after the conflicting entries.
+    // Transfer the leadership, so that the next leader starts probing the absent member's log at an
+    // index after the conflicting entries.
     String second = cluster.awaitLeader();
     var transfer = cluster.transfer(second, cluster.others(absent, second).get(0));
     cluster.elapse(2_000);

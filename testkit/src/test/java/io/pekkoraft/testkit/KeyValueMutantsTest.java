@@ -23,9 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Injects bugs that are visible to clients, and expects one of two checks to catch each. "The
- * search" checks the clients' history for linearizability. "The order of commits" is {@link
- * KeyValueOracle}, which replays the committed commands and compares the replies.
+ * Injects bugs that are visible to clients, and expects one of two checks to catch each. The test
+ * names call the first check "the search": it checks the clients' history for linearizability. They
+ * call the second check "the order of commits": it is {@link KeyValueOracle}, which replays the
+ * committed commands and compares the replies.
  */
 @Tag("mutants")
 class KeyValueMutantsTest {

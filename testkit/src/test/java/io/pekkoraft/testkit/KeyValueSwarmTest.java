@@ -13,8 +13,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Runs {@link KeyValueSwarm}, with the linearizability search on every eighth seed. {@code
- * -Draft.keyvalue.seeds=N} sets the number of seeds, and {@code -Draft.seed.first=S} the first.
+ * Runs {@link KeyValueSwarm}, a random test of a key-value store. For every eighth seed, it also
+ * searches for a linearizable order of the clients' operations. {@code -Draft.keyvalue.seeds=N}
+ * sets the number of seeds, and {@code -Draft.seed.first=S} the first.
  */
 @Tag("sweep")
 class KeyValueSwarmTest {

@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member must flush its log before it commits its store. If the group is later recovered from
- * this member alone, the log must have every entry that the store has applied. The member briefly
- * pauses applying commands while it waits for that flush.
+ * A member must flush its log before it commits its store. The reason is that the group may later
+ * be recovered from this member alone. The log must then have every entry that the store has
+ * applied. The member briefly pauses applying commands while it waits for that flush.
  */
 @Tag("slow")
 class LogBeforeStoreTest {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * One of three members is down, and another has lost its store. Every commit therefore needs the
- * member that is still fetching the state.
+ * One of three members is down, and another has lost its store and is fetching the state from the
+ * leader. Every commit therefore needs the acknowledgement of the fetching member.
  */
 class LostStoreUnderLoadTest {
   private static final int RETAINED_LOG_BYTES = 16 << 10;
@@ -126,7 +126,7 @@ class LostStoreUnderLoadTest {
   }
 
   @Test
-  void a_restart_does_not_load_the_commands_that_have_piled_up() {
+  void a_restart_does_not_load_the_backlog_of_unapplied_commands_into_memory() {
     write(200);
     restart();
     assertThat(cluster.member(healing).state().log().retainedBytes())

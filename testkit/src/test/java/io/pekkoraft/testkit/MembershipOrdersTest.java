@@ -52,7 +52,10 @@ class MembershipOrdersTest {
     }
   }
 
-  /** A group in which the leader has sent the step's entry, and the network holds it. */
+  /**
+   * A group whose leader has sent the configuration entry of a {@link Step}. The network holds that
+   * entry back.
+   */
   private static final class Run {
     private final Cluster cluster = Cluster.of(3);
     private final long index;
@@ -65,7 +68,8 @@ class MembershipOrdersTest {
       NEW.forEach(name -> assertThat(cluster.join()).isEqualTo(name));
       cluster.awaitChanged(cluster.changeMembers(LEADER, OLD, NEW));
       cluster.awaitConverged();
-      // The leader appends one entry to test the members' disks before the joint configuration.
+      // Before it appends the joint configuration, the leader appends one entry that tests the
+      // members' disks.
       index = cluster.appliedIndex(LEADER) + (step == Step.JOINT ? 2 : 3);
       cluster.simulator().network().hold(this::holdsTheEntry);
       cluster.changeMembers(LEADER, NEW, List.of());
@@ -200,7 +204,10 @@ class MembershipOrdersTest {
         .count();
   }
 
-  /** Crashes the leader when only d has the entry, and makes b and d the only candidates. */
+  /**
+   * Crashes the leader when member d is the only follower with the configuration entry. Then makes
+   * members b and d the only candidates.
+   */
   private static Run election(Step step) {
     Run run = new Run(step);
     run.reaches("d");

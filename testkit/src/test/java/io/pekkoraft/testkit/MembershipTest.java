@@ -18,8 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests membership changes (Raft 6, thesis 4) on the production roles. Ids such as C03 refer to
- * {@code scenarios/catalogue.txt}.
+ * Tests membership changes (Raft 6, thesis 4) in a simulated group that runs the production code. A
+ * comment such as C03 is the id of a scenario in {@code scenarios/catalogue.txt}.
  */
 class MembershipTest {
   private final Cluster cluster = Cluster.of(3);
@@ -94,7 +94,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_leader_that_leaves_hands_over_first() {
+  void a_leader_transfers_its_leadership_before_it_is_removed() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     List<String> others = cluster.others(leader);
@@ -135,7 +135,7 @@ class MembershipTest {
   }
 
   @Test
-  void a_repeated_request_replaces_the_pending_one() {
+  void a_repeated_request_for_a_membership_change_replaces_the_pending_request() {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     String d = cluster.join();

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs members of two versions in one group. The older version cannot read messages that need a
- * newer feature. {@code -Draft.versions.seeds=N} sets the number of seeds, and {@code
- * -Draft.seed.first=S} the first.
+ * Runs members of two versions in one group. The older version cannot read messages that use a
+ * feature of the newer version. {@code -Draft.versions.seeds=N} sets the number of seeds, and
+ * {@code -Draft.seed.first=S} the first.
  */
 @Tag("slow")
 class MixedVersionsTest {

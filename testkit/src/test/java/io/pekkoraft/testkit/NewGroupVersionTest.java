@@ -26,7 +26,7 @@ final class NewGroupVersionTest {
   private static final Duration ELECTION_TIMEOUT =
       Duration.ofNanos(RaftTestKit.SETTINGS.electionTimeoutNanos());
 
-  /** Answers each command with the version that has applied it. */
+  /** Answers each command with the state machine version under which it was applied. */
   private record Versions(int newestVersion) implements StateMachine {
     @Override
     public byte[] apply(long index, byte[] command) {
@@ -49,7 +49,10 @@ final class NewGroupVersionTest {
     return RaftTestKit.of(() -> new Versions(version));
   }
 
-  /** Returns the leader as soon as it is elected. {@link Cluster#awaitLeader} would wait longer. */
+  /**
+   * Returns the leader as soon as it is elected. {@link Cluster#awaitLeader} would also wait until
+   * the leader has raised the version.
+   */
   private static String elected(Cluster cluster) {
     cluster.await("an election", Cluster.ELECTION_LIMIT, () -> cluster.leader() != null);
     return String.valueOf(cluster.leader());
@@ -230,7 +233,7 @@ final class NewGroupVersionTest {
   }
 
   @Test
-  void a_test_may_crash_the_first_leader_before_the_first_command() {
+  void the_newest_version_applies_the_first_command_even_if_the_first_leader_has_crashed() {
     Cluster cluster = knowing(3).start();
     cluster.crash(cluster.awaitLeader());
     assertIsAppliedAtOnceBy(3, cluster);

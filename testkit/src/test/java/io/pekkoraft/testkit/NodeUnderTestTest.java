@@ -159,7 +159,7 @@ class NodeUnderTestTest {
   }
 
   @Test
-  void a_request_to_resign_can_be_injected_in_its_wire_form() {
+  void a_resignation_request_in_its_wire_form_makes_the_leader_step_down() {
     node.recover();
     becomeLeader();
 

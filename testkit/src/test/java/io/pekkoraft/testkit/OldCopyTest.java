@@ -131,7 +131,7 @@ class OldCopyTest {
   }
 
   @Test
-  void a_restarted_member_does_not_vote_until_it_is_checked_for_an_old_copy() {
+  void a_restarted_member_does_not_vote_until_its_peers_have_checked_that_it_is_not_an_old_copy() {
     SimulatedDisk copy = third.disk().copy();
     third.crash();
     third.start();

@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a leader that must fetch the state from a learner. As the only voter, it cannot transfer
- * its leadership first.
+ * Tests a leader that must fetch the state from a learner. A leader normally transfers its
+ * leadership before it fetches a state, but this leader is the only voter and cannot do so.
  */
 class OnlyVoterTest {
   private final Simulator simulation = CheckedSimulator.of(1, Cluster.SETTINGS, 0, 1, "this test");
@@ -25,7 +25,7 @@ class OnlyVoterTest {
 
   private void assertStopsAndGoesOn() {
     Duration limit = Duration.ofSeconds(10);
-    cluster.await("it stops", limit, () -> cluster.status("a").stopped() != null);
+    cluster.await("the leader stops applying", limit, () -> cluster.status("a").stopped() != null);
     cluster.await("it goes on", limit, () -> cluster.status("a").stopped() == null);
     cluster.commit("a");
     cluster.awaitConverged();

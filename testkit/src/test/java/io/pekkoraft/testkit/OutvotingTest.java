@@ -67,7 +67,7 @@ class OutvotingTest {
   }
 
   @Test
-  void no_member_is_outvoted_when_a_restart_makes_one_forget_that_its_state_differed() {
+  void no_member_is_outvoted_when_a_restarted_member_forgets_that_its_state_differed() {
     lead(a);
     compareStates(0, 1, 2);
     compareStates(0, 0, 0);

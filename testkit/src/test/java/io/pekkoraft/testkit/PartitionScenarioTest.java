@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Cutting a single link, in one or both directions, must not change the leader. */
+/**
+ * Cutting a single link, in one or both directions, must not change the leader. L7 is the
+ * simulator's liveness check for this property.
+ */
 @ExtendWith(PictureExtension.class)
 class PartitionScenarioTest {
   private static final String[] NAMES = {"a", "b", "c"};

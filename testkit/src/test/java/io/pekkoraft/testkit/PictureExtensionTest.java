@@ -15,8 +15,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 @Tag("slow")
 class PictureExtensionTest {
   /**
-   * Only the tests below run this class. Maven skips it, because its name does not end in {@code
-   * Test} or {@code IT}.
+   * This class is run only by the tests of the enclosing class. Maven skips it, because its name
+   * does not end in {@code Test} or {@code IT}.
    */
   @ExtendWith(PictureExtension.class)
   static class Story {

@@ -111,7 +111,8 @@ class PictureTest {
     cluster.holdTo(Heartbeat.class, follower);
     cluster.elapse(100);
     cluster.start(follower);
-    // The leader learns the new boot id. The held heartbeat is addressed to the old one.
+    // The leader learns the follower's new boot id. The held heartbeat still has the old boot id,
+    // so the follower will reject it.
     cluster.elapse(200);
     cluster.holdNoMore();
     cluster.releaseAll();
@@ -145,7 +146,7 @@ class PictureTest {
   }
 
   @Test
-  void a_seed_gives_the_same_bytes_every_time() {
+  void a_seed_gives_the_same_html_every_time() {
     assertThat(html(7, 20_000)).isEqualTo(html(7, 20_000)).isNotEqualTo(html(8, 20_000));
   }
 

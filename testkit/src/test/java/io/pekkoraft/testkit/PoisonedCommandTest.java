@@ -98,7 +98,10 @@ class PoisonedCommandTest {
     assertThat(cluster.members()).allMatch(member -> stopped(member) == null);
   }
 
-  /** Both the forwarding follower and the leader report the same cause. */
+  /**
+   * The forwarding follower and the leader both report the cause, so the outcome could easily
+   * contain it twice.
+   */
   @Test
   void the_outcome_of_a_forwarded_command_mentions_the_cause_only_once() {
     String follower = cluster.others(cluster.awaitLeader()).get(0);
@@ -217,15 +220,15 @@ class PoisonedCommandTest {
     String member = cluster.others(leader).get(0);
     for (int trouble = 0; trouble < 5; trouble++) {
       answer(poison(leader, member));
-      cluster.await("it stops", TIMEOUT, () -> stopped(member) != null);
+      cluster.await("the member stops applying", TIMEOUT, () -> stopped(member) != null);
       cluster.await("it goes on", TIMEOUT, () -> stopped(member) == null);
       cluster.elapse(Duration.ofSeconds(15));
     }
   }
 
   /**
-   * A command can be skipped only if a majority of the members has no snapshot that includes it.
-   * Here, the leader and the isolated member form that majority.
+   * A command can be skipped only if a majority of the members have not yet included it in a
+   * snapshot. Here, the leader and the isolated member form that majority.
    */
   @Test
   void a_member_whose_snapshot_includes_the_skipped_command_fetches_a_state() {
@@ -236,18 +239,20 @@ class PoisonedCommandTest {
     cluster.awaitConverged();
     cluster.isolate(away);
     cluster.member(holds).running().takeSnapshot();
-    cluster.await("it is taken", TIMEOUT, () -> cluster.status(holds).snapshotIndex() >= index);
+    cluster.await(
+        "the snapshot is taken", TIMEOUT, () -> cluster.status(holds).snapshotIndex() >= index);
     cluster.elapse(500);
     long hash = cluster.member(leader).state().log().hashAt(index);
     assertThat(skip(leader, index, hash)).isInstanceOf(Outcome.Committed.class);
-    cluster.await("it waits", TIMEOUT, () -> stopped(holds) != null);
+    cluster.await(
+        "the member with the snapshot stops applying", TIMEOUT, () -> stopped(holds) != null);
     cluster.heal();
     assertAllApplyAgain();
   }
 
   /**
-   * The member that took the request learns at the same time that the command is committed and that
-   * it is skipped.
+   * The follower that forwarded the command is cut off. When it returns, it learns both that the
+   * command is committed and that it is skipped.
    */
   @Test
   void a_pending_request_is_rejected_when_its_command_is_skipped() {
@@ -258,7 +263,8 @@ class PoisonedCommandTest {
     cluster.holdWrites(other);
     Operation operation = propose(away);
     long index = cluster.status(leader).lastIndex() + 1;
-    cluster.await("the leader has it", TIMEOUT, () -> cluster.status(leader).lastIndex() == index);
+    cluster.await(
+        "the leader has the entry", TIMEOUT, () -> cluster.status(leader).lastIndex() == index);
     cluster.cutOneWay(away, leader);
     cluster.await(
         "the forwarding member has the entry",
@@ -266,7 +272,8 @@ class PoisonedCommandTest {
         () -> cluster.status(away).lastIndex() == index);
     cluster.isolate(away);
     cluster.releaseWrites(other);
-    cluster.await("it is done", TIMEOUT, () -> cluster.status(leader).commitIndex() == index);
+    cluster.await(
+        "the command is committed", TIMEOUT, () -> cluster.status(leader).commitIndex() == index);
     long hash = cluster.member(leader).state().log().hashAt(index);
     assertThat(skip(leader, index, hash)).isInstanceOf(Outcome.Committed.class);
     cluster.heal();
@@ -283,7 +290,11 @@ class PoisonedCommandTest {
         .deliver(new NodeCommand.TakeSnapshot(false, null, 0, taken -> {}, why -> {}));
   }
 
-  /** The state machine reports the exception only after the member has received a snapshot. */
+  /**
+   * The member is asked for a snapshot, which it cannot take because its state machine throws. The
+   * state machine is held back, so it reports the exception only after the member has received a
+   * snapshot from another member.
+   */
   @Test
   void a_snapshot_prevented_by_an_exception_does_not_block_later_snapshots() {
     String leader = cluster.awaitLeader();

@@ -164,7 +164,7 @@ class PreparedClusterTest {
   }
 
   @Test
-  void a_timer_that_fires_too_early_disturbs_no_leader() { // thesis 9.6
+  void an_election_timer_that_fires_too_early_does_not_disturb_the_leader() { // thesis 9.6
     String leader = cluster.awaitLeader();
     cluster.call(leader, ONE);
     long term = cluster.highestTerm();
@@ -184,7 +184,7 @@ class PreparedClusterTest {
   // --- ending faults
 
   @Test
-  void calm_ends_all_injected_faults() {
+  void the_calm_method_ends_all_injected_faults() {
     String leader = cluster.awaitLeader();
     List<String> others = cluster.others(leader);
     cluster.hold(AppendEntries.class);

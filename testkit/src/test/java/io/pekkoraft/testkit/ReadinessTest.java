@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A rolling restart moves on to the next member as soon as the restarted one reports that it is
- * ready. So a member must report that only after it has caught up.
+ * ready. So a member must not report that it is ready until it has caught up.
  */
 class ReadinessTest {
   private final Cluster cluster = Cluster.of(3);

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a membership change is refused, and that a refused change has no effect. */
+/**
+ * Tests the conditions under which a membership change is refused, and checks that a refused change
+ * has no effect.
+ */
 class RefusedChangeTest {
   private final Cluster cluster = Cluster.of(3);
   private final String leader = cluster.awaitLeader();
@@ -108,7 +111,7 @@ class RefusedChangeTest {
   }
 
   @Test
-  void a_removal_is_refused_if_it_needs_a_member_whose_next_write_fails() {
+  void a_removal_is_refused_if_the_new_majority_needs_a_member_whose_next_write_fails() {
     cluster.commit(leader);
     cluster.elapse(5_000);
     cluster.failNextWrite(other);

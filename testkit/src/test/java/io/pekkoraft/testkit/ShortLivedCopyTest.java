@@ -16,7 +16,8 @@ class ShortLivedCopyTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 30, 300, 3000})
-  void the_original_counts_towards_the_majority_again_and_keeps_its_data(int copyRunsMillis) {
+  void the_original_process_counts_towards_the_majority_again_and_keeps_its_data(
+      int copyRunsMillis) {
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.awaitConverged();

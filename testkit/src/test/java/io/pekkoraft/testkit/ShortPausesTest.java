@@ -51,7 +51,7 @@ class ShortPausesTest {
   }
 
   /**
-   * The time limit is long enough for ten heartbeats, even if each of them is delayed by a pause.
+   * The time allowed for stepping down covers ten heartbeats, even if a pause delays each of them.
    */
   @Test
   void a_leader_that_receives_no_replies_steps_down_despite_its_pauses() {

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * An operator can <em>skip</em> a command, so that no member applies it. That is no longer possible
- * once the state machines have committed the command to their databases, even if the Raft log has
- * no snapshot that records this database commit.
+ * once the state machines have committed the command to their databases. This holds even if a
+ * member has crashed before it could record its database commit as a snapshot.
  */
 class SkipWithDatabaseTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -134,7 +134,7 @@ class SkipWithDatabaseTest {
   }
 
   @Test
-  void a_database_commit_prevented_by_an_exception_does_not_block_the_skip() {
+  void a_skip_succeeds_if_an_exception_has_prevented_the_database_commit() {
     cluster.members().forEach(cluster::holdStateMachine);
     simulation.poison().add(cluster.propose(leader).id(), null);
     long index = command() - 1;

@@ -112,7 +112,10 @@ class SnapshotUnderLoadTest {
     assertThat(catchUp()).isLessThan(Duration.ofSeconds(2));
   }
 
-  /** The next snapshot is due before the transfer ends, and heartbeats use the same link. */
+  /**
+   * The leader's next snapshot is due before the transfer ends. Heartbeats share the slow link with
+   * the transfer.
+   */
   @Test
   void a_transfer_over_a_slow_link_blocks_neither_heartbeats_nor_commits() {
     leaveFollowerBehind(1_500_000);

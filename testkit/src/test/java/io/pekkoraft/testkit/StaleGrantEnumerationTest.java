@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Tag;
  *
  * <p>A follower has asked for pre-votes. The replies that grant them (the <em>grants</em>) are in
  * flight, and so are some messages from the leader. Any of them may be lost, and a grant may be
- * duplicated or belong to the previous round. A grant may count only if it belongs to the current
- * round and arrives before any message from the leader (thesis 9.6). Each order runs in a new
- * group, and its result is compared with the prediction of {@link #expectsElection}.
+ * duplicated or belong to the previous round. The follower may count a grant only if it belongs to
+ * the current round and arrives before any message from the leader (thesis 9.6). Each order runs in
+ * a new group, and its result is compared with the prediction of {@link #expectsElection}.
  */
 @Tag("sweep")
 class StaleGrantEnumerationTest {
@@ -36,8 +36,8 @@ class StaleGrantEnumerationTest {
   private long term;
 
   /**
-   * The descriptions of the steps that deliver a grant of the current round. Each description omits
-   * its first word, which is the step's action.
+   * The grants of the current round, as the steps of a delivery order describe them. A step's first
+   * word is its action, such as {@code lose}, and is omitted here.
    */
   private final Set<String> currentGrants = new HashSet<>();
 
@@ -52,7 +52,7 @@ class StaleGrantEnumerationTest {
   }
 
   @RaftTest(members = 5)
-  void a_doubled_grant_counts_once(Cluster cluster) {
+  void a_duplicated_grant_counts_once(Cluster cluster) {
     check(cluster, race(cluster, 2, 0, AppendEntries.class).orLost().orDoubled());
   }
 

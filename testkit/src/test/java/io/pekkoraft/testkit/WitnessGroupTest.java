@@ -46,8 +46,8 @@ class WitnessGroupTest {
   }
 
   /**
-   * The witness has a faster disk than the full follower. If the witness's log got ahead, it would
-   * not vote for that follower, and no leader could be elected.
+   * The witness has a faster disk than the full follower. If the witness's log got ahead of that
+   * follower's log, the witness would not vote for the follower, and no leader could be elected.
    */
   @Test
   void the_group_goes_on_when_the_leader_dies_under_load() {
@@ -111,7 +111,7 @@ class WitnessGroupTest {
   }
 
   @Test
-  void a_witness_joins_through_a_snapshot_without_state_and_compacts_its_log() {
+  void a_new_witness_catches_up_from_a_snapshot_that_has_no_state_and_compacts_its_log() {
     Cluster two = Cluster.of(2, SMALL_LOG, 1);
     String leader = two.awaitLeader();
     fill(two, leader);

@@ -21,14 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the examples in the documentation match their sources. {@code -Draft.docs=write} puts
- * the examples into the pages.
+ * Checks that the examples in the documentation match their sources. {@code -Draft.docs=write}
+ * copies the examples from their sources into the pages.
  */
 class DocumentedExamplesTest {
   private static final Pattern SHOWN =
       Pattern.compile("<!-- (\\S+)#(\\S+) -->\n```java\n(.*?)```\n", Pattern.DOTALL);
 
-  /** A marker without a region name means that the code block shows the whole file. */
+  /**
+   * Matches a code block that shows a whole file. The HTML comment before such a block names the
+   * file, but no region of it.
+   */
   private static final Pattern WHOLE_FILE =
       Pattern.compile("(<!-- ([^\\s#]+) -->\n```\\w+\n).*?(```\n)", Pattern.DOTALL);
 
@@ -116,7 +119,10 @@ class DocumentedExamplesTest {
     }
   }
 
-  /** Returns the text between the markers, without its common indentation. */
+  /**
+   * Returns the named example, which the source file encloses in begin and end comments. The common
+   * indentation is removed.
+   */
   private static String snippet(Path source, String name) {
     Matcher marked =
         Pattern.compile("// docs: begin " + name + "\n(.*?)\\s*// docs: end\n", Pattern.DOTALL)

@@ -62,7 +62,7 @@ class ApplicationClusterTest {
   }
 
   @Test
-  void calm_delivers_held_messages_and_starts_all_processes() {
+  void the_calm_method_delivers_held_messages_and_starts_all_processes() {
     List<String> heard = new ArrayList<>();
     ApplicationCluster cluster =
         ApplicationTestKit.of(
@@ -171,7 +171,7 @@ class ApplicationClusterTest {
   }
 
   @Test
-  void an_ask_is_awaited_on_virtual_time_and_always_at_the_same_instant() {
+  void an_ask_is_awaited_on_virtual_time_and_completes_at_the_same_instant_in_every_run() {
     long first = answeredAfterNanos();
     for (int i = 0; i < 2; i++) {
       assertThat(answeredAfterNanos()).isEqualTo(first);

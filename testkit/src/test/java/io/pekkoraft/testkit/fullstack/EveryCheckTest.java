@@ -14,13 +14,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Every full-stack invariant needs a test or a mutant that violates it. */
+/**
+ * Every invariant that the full-stack simulation checks must be violated by a test or by a mutant,
+ * which is a deliberate bug. This proves that the check can fail.
+ */
 class EveryCheckTest {
   private static final Path MUTANTS = Path.of("src/test/resources/mutants");
 
   /**
-   * The classes that check the invariants. The list omits the classes of the random run, which
-   * check the liveness properties L1 to L5 and L7.
+   * The classes that check the invariants. The list omits the classes that only the random test
+   * uses. Those classes check liveness properties, which are labelled L1 to L5 and L7.
    */
   private static final List<String> CHECKS =
       List.of(

@@ -102,7 +102,7 @@ class FullStackEffectsTest {
     cluster.elapse(Duration.ofSeconds(5));
     assertThat(sent).containsExactly(mail);
     cluster.machine(old).losePower();
-    cluster.await("it is sent again", TIMEOUT, () -> sent.size() == 2);
+    cluster.await("the mail is sent again", TIMEOUT, () -> sent.size() == 2);
     cluster.start(old);
     cluster.elapse(Duration.ofSeconds(20));
     assertThat(sent).containsExactly(mail, mail);

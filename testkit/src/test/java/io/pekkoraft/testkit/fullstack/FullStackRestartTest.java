@@ -28,7 +28,7 @@ class FullStackRestartTest {
   }
 
   @Test
-  void messages_for_an_earlier_boot_are_ignored_and_the_leader_probes_again() {
+  void messages_for_an_earlier_boot_id_are_ignored_and_the_leader_probes_the_follower_again() {
     FullStackCluster cluster = FullStackCluster.of(3, 21, RegisterMachine::new);
     cluster.commit(new byte[] {7}, TIMEOUT);
     String leader = cluster.awaitLeader();

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests members with failing or slow storage, and the recovery of a long log. As in all full-stack
- * tests, each member's messages are checked against its disk.
+ * tests, the kit checks that every vote and entry that a member confirms in a message is on that
+ * member's disk.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -242,7 +243,10 @@ class FullStackStorageTest {
     cluster.awaitLeaderAmong(cluster.others(leader));
   }
 
-  /** Kills a process, flushes its writes, and tells the checks to expect a loss of data. */
+  /**
+   * Kills a process and makes its pending writes durable. Also tells the invariant checks to expect
+   * a loss of data, because the caller will change the files.
+   */
   private static Disk turnedOff(FullStackCluster cluster, String name) {
     Machine machine = cluster.machine(name);
     cluster.disks().look(machine);

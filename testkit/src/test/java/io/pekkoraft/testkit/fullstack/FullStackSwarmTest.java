@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Random full-stack runs. {@code -Draft.fullstack.seeds=N} sets the number of seeds, {@code
  * -Draft.fullstack.seed.first=S} the first seed, and {@code -Draft.fullstack.faults=DAMAGE+WIPE}
- * the kinds of faults. A failing run is shrunk for up to a minute. Both the original and the shrunk
- * run get a picture and a replay command.
+ * the kinds of faults. If a run fails, the test spends up to a minute shrinking it to a smaller run
+ * that also fails. Both the original and the shrunk run get a picture and a replay command.
  */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")
@@ -40,8 +40,8 @@ class FullStackSwarmTest {
   private static final int ENOUGH_SEEDS = 30;
 
   /**
-   * Extra seeds run until every kind of fault and damage has occurred. This is the maximum number
-   * of them.
+   * The maximum number of extra seeds. The test runs extra seeds until every kind of fault and
+   * damage has occurred.
    */
   private static final int MOST_FURTHER_SEEDS = 100;
 
@@ -126,8 +126,8 @@ class FullStackSwarmTest {
   }
 
   /**
-   * In this seed, a member replies with a valid result after it has failed. The invariant checks
-   * must accept that reply.
+   * With this seed, a member sends a valid result after its storage has failed. The invariant
+   * checks must accept that reply.
    */
   @Test
   void a_slow_state_machine_may_reply_after_the_storage_has_failed() {

@@ -153,7 +153,7 @@ class FullStackTimersTest {
   }
 
   @Test
-  void the_end_of_a_session_is_reported_with_the_same_id_as_its_commands() {
+  void the_end_of_a_session_is_reported_with_the_session_id_that_its_commands_carried() {
     FullStackCluster cluster = FullStackCluster.of(3, 63, Diary::new);
     String leader = cluster.awaitLeader();
     RaftSession session = cluster.group(leader).session(Duration.ofMinutes(1));

@@ -48,13 +48,13 @@ class LogLevelTest {
   }
 
   @Test
-  void the_level_of_slf4j_does_not_change_a_run() {
+  void the_log_level_of_slf4j_does_not_change_a_run() {
     assertThat(run("INFO", Level.INFO)).isEqualTo(run("INFO", Level.OFF));
     assertThat(log.list).hasSize(MACHINES.size() * MESSAGES);
   }
 
   @Test
-  void the_level_of_pekko_does_not_change_a_run() {
+  void the_log_level_of_pekko_does_not_change_a_run() {
     assertThat(run("DEBUG", Level.INFO)).isEqualTo(run("OFF", Level.INFO));
     assertThat(log.list).hasSize(MACHINES.size() * MESSAGES);
   }
@@ -71,7 +71,7 @@ class LogLevelTest {
     return new Course(world.steps(), world.traceHash());
   }
 
-  /** Logs each number, and ends its actor system after the last. */
+  /** Counts down to zero and logs each number. At zero it terminates its actor system. */
   private static Behavior<Integer> countdown(VirtualWorld world) {
     return Behaviors.receive(
         (context, left) -> {

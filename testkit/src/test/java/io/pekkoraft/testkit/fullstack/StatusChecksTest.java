@@ -148,7 +148,7 @@ class StatusChecksTest {
     String leader = three.awaitLeader();
     StatusChecks ofThree = new StatusChecks(three);
     ofThree.begin();
-    three.elapse(Duration.ofMillis(50)); // the first poll completes; the next is at 200 ms
+    three.elapse(Duration.ofMillis(50)); // statuses are polled at 0 and 200 ms
     ofThree.answered(leader, three.group(leader), 0, as(Role.FAILED, valid.term(), "its disk"));
     expect("I28 a failed member says nothing", () -> three.elapse(Duration.ofMillis(120)));
   }

@@ -25,7 +25,7 @@ class WhyTest {
   }
 
   @Test
-  void a_new_leader_does_not_claim_that_the_old_one_lacks_the_whole_log() {
+  void a_new_leader_reports_the_lag_of_the_unreachable_old_leader_as_unknown() {
     String old = cluster.awaitLeader();
     cluster.commit(new byte[] {1}, SECOND);
     cluster.isolate(old);

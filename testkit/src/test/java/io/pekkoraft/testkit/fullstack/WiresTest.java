@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the members' direct connections in the simulated network. As in production, they replace
- * Artery for Raft messages.
+ * Tests the members' direct connections in the simulated network. As in production, Raft messages
+ * use these connections instead of Artery.
  */
 class WiresTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -139,7 +139,7 @@ class IncidentTest {
   }
 
   @Test
-  void the_picture_knows_the_time_of_day_of_its_first_message() {
+  void the_picture_contains_the_time_of_day_of_its_first_message() {
     long recordedMillis = 1_800_000_000_000L;
     long recordedNanos = 3_000_000_500L; // three seconds after the message
     FlightRecord record =

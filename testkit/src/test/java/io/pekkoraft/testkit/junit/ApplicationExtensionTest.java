@@ -29,8 +29,8 @@ class ApplicationExtensionTest {
       ApplicationExtension.of(ApplicationTestKit.of(system -> {}).processes(5));
 
   /**
-   * Only the tests below run this class. Maven skips it, because its name does not end in {@code
-   * Test} or {@code IT}.
+   * This class is run only by the tests of the enclosing class. Maven skips it, because its name
+   * does not end in {@code Test} or {@code IT}.
    */
   static class Story {
     private final List<String> starts = new ArrayList<>();

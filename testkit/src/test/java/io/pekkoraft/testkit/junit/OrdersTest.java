@@ -56,7 +56,7 @@ class OrdersTest {
     return cluster.inEveryOrder(hold);
   }
 
-  /** Only the tests below run this class. */
+  /** This class is run only by the tests of the enclosing class. */
   static class Group {
     @TempDir Path directory;
 
@@ -129,7 +129,10 @@ class OrdersTest {
     }
   }
 
-  /** Only the tests below run this class. Process a answers each number with a text. */
+  /**
+   * This class is run only by the tests of the enclosing class. Process a answers each number with
+   * a text.
+   */
   static class Application {
     private final List<String> received = new ArrayList<>();
 
@@ -195,7 +198,7 @@ class OrdersTest {
     "lost_or_doubled, 19, all",
     "sampled, 23, a random sample of"
   })
-  void each_order_runs_once_and_the_kit_says_whether_there_are_more(
+  void each_order_runs_once_and_the_kit_says_whether_it_ran_all_orders_or_a_sample(
       String test, int orders, String claim) {
     assertThat(run(Group.class, test, Cluster.class)).isEmpty();
     assertThat(ORDERS).hasSize(orders).doesNotHaveDuplicates();
@@ -232,8 +235,8 @@ class OrdersTest {
   }
 
   /**
-   * If the step did not wait, shrinking a failed order could produce an order in which a message
-   * overtakes another, although the test has ruled that out.
+   * When an order fails, the kit shrinks it by naming only some of its steps. If a named step did
+   * not wait, its message could then overtake an earlier one, although the test has ruled that out.
    */
   @Test
   void if_overtaking_is_ruled_out_a_named_step_waits_for_the_earlier_messages() {
