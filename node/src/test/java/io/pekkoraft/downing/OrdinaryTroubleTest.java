@@ -66,8 +66,7 @@ class OrdinaryTroubleTest {
   }
 
   @Test
-  void
-      a_broken_link_to_a_node_of_release_0_3_0_is_resolved_as_fast_as_by_the_split_brain_resolver() {
+  void a_broken_link_to_a_release_0_3_0_node_is_resolved_as_fast_as_by_the_split_brain_resolver() {
     e.isOlder = true;
     d.cutFrom.add(e.id);
     world.elapse(41_000);
