@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 
 /**
  * Reads committed entries back from disk for the state machine, if their payloads were {@linkplain
- * LogEntry#unloaded dropped from memory}. This is needed after a restart, after a rollback, and
- * when a stopped member resumes.
+ * LogEntry#unloaded dropped from memory}. This is needed after a restart, after the state was
+ * rolled back, and when a member that had stopped applying entries resumes.
  */
 final class LogLoader {
   private final NodeContext node;
@@ -72,7 +72,7 @@ final class LogLoader {
     return index <= end() ? loaded.get((int) (index - after - 1)) : node.state().log().entry(index);
   }
 
-  /** Accepts the result of a read. Returns false if another component requested that read. */
+  /** Accepts the result of a read. Returns false if that read was not requested by this loader. */
   boolean read(LogRead read) {
     if (read.firstIndex() != pendingIndex) {
       return false;

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects commands whose results on this member differ from those on the leader. The member is
- * <em>outvoted</em> if the leader then reports that a majority agrees on a different result.
+ * <em>outvoted</em> if the leader then reports that a majority agrees on a result that differs from
+ * this member's.
  */
 public final class ResultCheck {
   /**
@@ -29,7 +30,10 @@ public final class ResultCheck {
   private final long ownFeatures;
   private final Forwards forwards;
 
-  /** The leader's latest results, kept until this member has applied all of their entries. */
+  /**
+   * The latest result hashes from the leader. They are kept until this member has applied all the
+   * entries that they cover.
+   */
   private @Nullable LeaderResults ahead;
 
   private long comparedTerm;
@@ -60,9 +64,10 @@ public final class ResultCheck {
   }
 
   /**
-   * Compares the result hashes in a heartbeat with this member's own. The leader sends them to
-   * locate the first difference. It also sends them after either member has restored a snapshot,
-   * because the cumulative hashes of the two members cannot be compared then.
+   * Compares the result hashes in a heartbeat with this member's own. Normally the members compare
+   * only one cumulative hash of their recent results. If that hash differs, the leader sends the
+   * hashes of recent entries, to locate the first difference. It also sends them after either
+   * member has restored a snapshot, because the cumulative hashes cannot be compared then.
    */
   public void compare(Header header, Heartbeat heartbeat) {
     NodeId leader = header.from();
@@ -75,14 +80,16 @@ public final class ResultCheck {
     }
     if (!Feature.SINGLE_RESULTS.isIn(ownFeatures & header.features())) {
       found(hashes.compare(leader, heartbeat.resultsThrough(), heartbeat.results()), leader);
-    } else if (PeerCheck.namesBootId(header)) { // so the leader knows this run's features
+    } else if (PeerCheck.namesBootId(
+        header)) { // else the leader may not know which format this process expects
       compareSingles(new LeaderResults(leader, heartbeat), 0);
     }
   }
 
   /**
-   * Accepts the leader's report of whether this member is outvoted. A report that it is outvoted is
-   * ignored if the state has been restored since the results differed.
+   * Accepts the leader's report of whether this member is outvoted. A report that this member is
+   * outvoted is ignored if its state has been restored from a snapshot after the difference was
+   * found.
    */
   public void onVerdict(NodeId leader, Outvoted verdict) {
     if (verdict.majority().isEmpty()) {
@@ -93,8 +100,8 @@ public final class ResultCheck {
   }
 
   /**
-   * Returns whether this member waits for another one to be elected. An outvoted member must
-   * eventually stand for election itself, because it may be the only one that has the whole log.
+   * Returns whether this member holds back from an election because it is outvoted. It holds back
+   * only for a limited time, because it may be the only one that has the whole log.
    */
   public boolean yieldsElection() {
     long silentNanos = node.monotonicNanos() - node.contact().atNanos();

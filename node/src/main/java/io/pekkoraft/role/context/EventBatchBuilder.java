@@ -33,7 +33,8 @@ final class EventBatchBuilder {
 
   /**
    * Returns whether the event can be added to this batch. A batch is replayed in a fixed order:
-   * snapshot, truncation, entries.
+   * snapshot, truncation, entries. An event that must take effect after these, such as a later
+   * snapshot, therefore starts a new batch.
    */
   boolean takes(RaftEvent event) {
     return empty

@@ -59,8 +59,8 @@ public final class LeaderContact {
   }
 
   /**
-   * Renews leader stickiness after sleep, as if the leader had just sent a message. The leader is
-   * not told, so no lease depends on the renewal.
+   * Renews leader stickiness when an idle group resumes its heartbeats, as if the leader had just
+   * sent a message. The leader is not told, so no lease depends on the renewal.
    */
   public void resume(long nowNanos, long stickyNanos) {
     untilNanos = later(untilNanos, nowNanos + stickyNanos);
@@ -99,7 +99,7 @@ public final class LeaderContact {
    * Records that this member was itself the leader until now.
    *
    * @param quorumHeardNanos the send time of the latest message that a majority acknowledged
-   * @param handedOver the id of the transfer in progress, or {@code NO_TRANSFER}
+   * @param handedOver the id of the leadership transfer in progress, or {@code NO_TRANSFER}
    * @param stickyNanos how long after that send time to refuse votes for other members
    */
   public void led(

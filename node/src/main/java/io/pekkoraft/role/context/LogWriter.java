@@ -76,7 +76,7 @@ final class LogWriter {
   /**
    * Begins the next write, if there is something to write and the previous write has ended.
    *
-   * @return whether it began one
+   * @return whether a write was begun
    */
   boolean writeNext() {
     if (writing || waiting.isEmpty()) {

@@ -110,7 +110,7 @@ public final class NodeContext {
       outbox.truncatedFrom(truncated.fromIndex());
       journal.removedAbove(truncated.fromIndex() - 1);
     } else if (event instanceof RaftEvent.LogCompacted) {
-      return; // NodePorts.compact stores the descriptor
+      return; // not added to a batch, because NodePorts.compact stores the snapshot's descriptor
     }
     journal.add(event, state.hardState());
   }
@@ -136,7 +136,8 @@ public final class NodeContext {
    * started.
    */
   public boolean flush() {
-    outbox.flush(ports::transmit); // first, because remote writes take longer than the local one
+    outbox.flush(
+        ports::transmit); // Send first, because replication takes longer than the local write.
     return journal.writeNext();
   }
 
@@ -154,9 +155,9 @@ public final class NodeContext {
   // --- messages
 
   /**
-   * Sends a message to the peer's most recently seen process. A message that makes a promise, such
-   * as a vote or an acknowledgement, waits until all events recorded so far are durable. It is
-   * dropped if a new term or a truncation makes it obsolete first.
+   * Sends a message to a peer, addressed to the peer's most recently seen boot id. A message that
+   * makes a promise, such as a vote or an acknowledgement, waits until all events recorded so far
+   * are durable. It is dropped if a new term or a truncation makes it obsolete first.
    */
   public void send(NodeId to, PeerMessage message) {
     outbox.add(
@@ -193,7 +194,10 @@ public final class NodeContext {
     outbox.clear();
   }
 
-  /** Returns a header from this member to itself, against which incoming headers are checked. */
+  /**
+   * Returns a header that names this member as both sender and receiver. Incoming headers are
+   * checked against it.
+   */
   public Header ownHeader() {
     return own;
   }
@@ -228,9 +232,10 @@ public final class NodeContext {
   }
 
   /**
-   * Returns whether both this member and the peer are known to support a feature. Heartbeats, and
-   * messages that are not {@linkplain PeerMessage#isOfMembersOnly restricted to members}, must not
-   * require any feature, because they can reach a peer that has been downgraded.
+   * Returns whether both this member and the peer are known to support a feature. The answer can be
+   * outdated if the peer has just been downgraded. Heartbeats can still reach such a peer, and so
+   * can the messages that {@linkplain PeerMessage#isOfMembersOnly non-members may send too}. These
+   * messages must therefore not require any feature.
    */
   public boolean isUnderstoodBy(NodeId peer, Feature feature) {
     Member member = state.configuration().member(peer);

@@ -33,8 +33,8 @@ public interface NodePorts {
 
   /**
    * Sends a message at most once, without a guarantee of order. A message to an unreachable or
-   * unknown peer is dropped. This method is thread-safe, because the state machine's actor replies
-   * to forwarded requests.
+   * unknown peer is dropped. This method must be thread-safe, because the state machine's actor
+   * also calls it, to reply to forwarded requests.
    */
   void transmit(Envelope envelope);
 
@@ -60,12 +60,15 @@ public interface NodePorts {
   boolean takeElectionTurn();
 
   /**
-   * Returns whether many groups in this process, including this one, take turns at holding
-   * elections.
+   * Returns whether this group is one of many groups in this process that are taking turns at
+   * holding elections.
    */
   boolean hasManyElections();
 
-  /** Returns how long the group must be idle before the leader puts it to sleep, or 0 for never. */
+  /**
+   * Returns how long the group must be idle before it sleeps, or 0 if it never sleeps. A sleeping
+   * group sends no heartbeats.
+   */
   long sleepAfterNanos();
 
   /** Returns whether this member must keep its lease as leader, even if its group could sleep. */
@@ -110,7 +113,7 @@ public interface NodePorts {
    * Reports the log's heap usage, and returns this log's share of the heap budget. All groups of
    * the process share that budget. The share is positive, but may be less than the current usage.
    *
-   * @param multiple the factor by which the budget is enlarged for this calculation
+   * @param multiple the share is calculated as if the budget were this many times as large
    */
   long logAllowance(long logBytes, int multiple);
 
@@ -143,7 +146,8 @@ public interface NodePorts {
   long storedBytes();
 
   /**
-   * See {@link io.pekkoraft.machine.CheckedState#needsCheck}. The check runs after a later message.
+   * See {@link io.pekkoraft.machine.CheckedState#needsCheck}. A pending check starts only after
+   * this member has handled another message.
    */
   boolean awaitsStateCheck();
 
@@ -184,12 +188,16 @@ public interface NodePorts {
   void takeSnapshot();
 
   /**
-   * Like {@link #takeSnapshot}, but always writes a file. A state machine with its own store needs
-   * such a file only to send its state to others.
+   * Like {@link #takeSnapshot}, but always writes a file. For a state machine with its own store,
+   * {@code takeSnapshot} only commits the store, so a file has to be requested when the state is
+   * sent to others.
    */
   void takeSnapshotToSend();
 
-  /** Like {@link #takeSnapshotToSend}, but writes a single stream and never a list of files. */
+  /**
+   * Like {@link #takeSnapshotToSend}, but always writes the whole state as a single stream, and
+   * never as an incremental snapshot that lists separate files.
+   */
   void takeStreamToSend();
 
   /** Lifts the throttling of snapshot writes and transfers for the given time. */

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Buffers outgoing messages until their handler has returned. A message that reports stored state,
- * such as a vote or an acknowledgement, waits longer, until all events recorded before it are on
- * disk (Raft, Figure 2: "updated on stable storage before responding"). It is dropped if a new term
- * or a truncation makes it obsolete.
+ * Buffers outgoing messages until the handler that sent them has returned. A message that reports
+ * stored state, such as a vote or an acknowledgement, waits longer, until all events recorded
+ * before it are on disk (Raft, Figure 2: "updated on stable storage before responding"). It is
+ * dropped if a new term or a truncation makes it obsolete.
  */
 final class Outbox {
   private record Held(long ticket, Envelope envelope) {}

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the latest boot id of each peer, to which messages are addressed. A boot id is a random
- * number that identifies one run of a process.
+ * Tracks the latest boot id of each peer. Messages to the peer are addressed to that boot id. A
+ * boot id is a random number that identifies one run of a process.
  *
  * <p>Boot ids are unordered, so a late message from an earlier run looks like a restart. Such a
  * message is accepted, and its content passes through the usual checks. The next message from the
@@ -25,7 +25,9 @@ public final class PeerBootIds {
    */
   private static final int MAX_PEERS = 64;
 
-  /** The number of runs to remember for each peer. Late messages come only from the last few. */
+  /**
+   * The number of runs to remember for each peer. Late messages come only from the last few runs.
+   */
   private static final int MAX_RUNS_PER_PEER = 8;
 
   private static final class Peer {
@@ -77,8 +79,8 @@ public final class PeerBootIds {
   }
 
   /**
-   * Records that this leader has admitted the peer, so that no message is addressed to its earlier
-   * incarnation.
+   * Records that this leader has added the peer to the configuration with the given incarnation.
+   * Later messages are then not addressed to the peer's earlier incarnation.
    */
   public void admitted(NodeId id, long incarnation) {
     if (hasSpokenLast(id) && incarnationOf(id) != incarnation) {
@@ -156,7 +158,8 @@ public final class PeerBootIds {
   }
 
   /**
-   * Discards the acknowledged positions, which are meaningless if two processes have used this id.
+   * Discards the log positions that the peer has acknowledged, which are meaningless if two
+   * processes have used the peer's id.
    */
   public void forgetPromises(NodeId id) {
     Peer peer = peers.get(id);

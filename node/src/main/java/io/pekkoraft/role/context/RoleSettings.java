@@ -8,14 +8,18 @@ import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 
 /**
- * All settings that the roles read. Add new settings to this record, because the released {@link
- * NodeSettings} cannot grow. Values that change while a member runs come from {@link NodePorts}.
+ * All settings that the roles read. Add new settings to this record, because {@link NodeSettings}
+ * is a released record, whose components must not change. Values that change while a member runs
+ * come from {@link NodePorts}.
  *
  * @param keyLimitBytes the size limit of the table of idempotency keys. The member writes this
  *     value to the log when it leads
  */
 public record RoleSettings(NodeSettings protocol, GroupPolicy policy, long keyLimitBytes) {
-  /** Returns the settings of an application's group in a test that has no configuration. */
+  /**
+   * Returns the given protocol settings with the defaults of an application's group. It is for
+   * tests that have no configuration.
+   */
   public static RoleSettings withDefaults(NodeSettings protocol) {
     return new RoleSettings(protocol, GroupPolicy.APPLICATION, KeyRoom.FIRST_LIMIT_BYTES);
   }

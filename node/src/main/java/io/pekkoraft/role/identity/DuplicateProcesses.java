@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A late message from an earlier run looks like a second process. To tell the two cases apart, a
  * member that sees two boot ids of a peer in quick succession reports them to all members, which
- * forward the report to that peer. Each process that receives the report confirms that it is still
- * running after the other boot id appeared. If both processes confirm this, they run concurrently,
- * because reordered messages cannot produce both confirmations.
+ * forward the report to that peer. Each of the peer's processes that receives the report then
+ * confirms that it is still running, although the other process has started. If both processes
+ * confirm this, they run concurrently, because reordered messages cannot produce both
+ * confirmations.
  *
  * <p>The doubt ends when enough members have heard from only one of the processes for some time.
- * There are enough such members if the other process could not form a majority without them. Fewer
+ * Enough means that the other process could not form a majority without one of these members. Fewer
  * members prove nothing, because the other process may be running beyond a network partition.
  */
 public final class DuplicateProcesses {
@@ -35,9 +36,9 @@ public final class DuplicateProcesses {
   private static final int SILENT_TIMEOUTS = 10;
 
   /**
-   * The longest assumed network delay. A duplicate that can send but not receive never confirms a
-   * report. It is detected only when messages of both processes keep arriving for longer than this
-   * delay.
+   * The longest assumed network delay. A duplicate process that can send but not receive never
+   * confirms a report. Such a duplicate is detected only when messages of both processes keep
+   * arriving for longer than this delay.
    */
   private static final long MAX_DELAY_NANOS = 30_000_000_000L;
 
@@ -121,7 +122,7 @@ public final class DuplicateProcesses {
       if (known.isTwoProcesses(bootId, nowNanos, silentNanos(), MAX_DELAY_NANOS)) {
         doubt(peer, known);
       } else if (isBack && known.isTimeToAsk(bootId, nowNanos, electionTimeoutNanos / 2)) {
-        // The earlier report may have reached only the other process.
+        // Repeat the report, because the earlier one may have reached only the other process.
         toAllOthers(report(peer, known));
       } else {
         tell(peer, known);
@@ -188,7 +189,7 @@ public final class DuplicateProcesses {
     KnownBootIds known = known(peer);
     known.recordReport(from, heard.lives(), now);
     if (known.isDoubted() || (heard.doubted() && heard.lives().size() > 1)) {
-      known.end(heard.ending()); // a late report about an ended doubt must not stop a process
+      known.end(heard.ending()); // only during a doubt, so that a late report cannot stop a process
     }
     if (heard.lives().size() > 1) {
       LivesHeard passedOn =
@@ -289,7 +290,8 @@ public final class DuplicateProcesses {
   }
 
   /**
-   * Returns whether every possible majority includes this member or one of the agreeing members.
+   * Returns whether every possible majority includes this member or one of the members in {@code
+   * agreeing}, which also hear only one process.
    */
   private boolean areEnough(Set<NodeId> agreeing) {
     return !node.state()
@@ -304,7 +306,8 @@ public final class DuplicateProcesses {
 
   /**
    * Orders the later of two duplicate processes to stop. The leader calls this at each heartbeat,
-   * once it has led long enough to know an earlier leader's decision.
+   * but only after it has led long enough to learn whether an earlier leader has already chosen a
+   * process to stop.
    */
   public void decide() {
     long now = node.monotonicNanos();

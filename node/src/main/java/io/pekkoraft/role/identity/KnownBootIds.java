@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The boot ids that were seen for one member id, and any evidence that two of their processes run
- * concurrently.
+ * The boot ids that were seen for one member id, and any evidence that two processes with that id
+ * run concurrently. Each boot id identifies one run of a process.
  */
 final class KnownBootIds {
 
@@ -27,7 +27,10 @@ final class KnownBootIds {
     private long heardNanos;
     private @Nullable Long askedNanos;
 
-    /** The boot ids of runs that had already started while this run was still alive. */
+    /**
+     * The boot ids of other runs. This run has confirmed that it was still alive after each of them
+     * had started.
+     */
     private final Set<Long> beside = new HashSet<>();
 
     private Run(long sinceNanos) {
@@ -35,7 +38,7 @@ final class KnownBootIds {
     }
   }
 
-  /** The boot ids from which another member has received messages directly. */
+  /** Another member's report of the boot ids that it has itself seen in messages. */
   private record PeerReport(List<Long> bootIds, long atNanos) {}
 
   private final Map<Long, Run> bootIds = LeastRecentlyUsed.map(AboutNamesakes.MAX_LIVES);
@@ -48,8 +51,9 @@ final class KnownBootIds {
   /**
    * Records that a message with this boot id has arrived.
    *
-   * @param silentNanos the length of silence after which the boot id is treated as newly seen. This
-   *     does not apply to a run that is known to have been alive after another run had started
+   * @param silentNanos if the boot id has been silent for this long, it is treated as newly seen. A
+   *     run keeps its record, however, if it has confirmed that it was alive after another run had
+   *     started
    */
   void heard(long bootId, long nowNanos, long silentNanos) {
     Run known = bootIds.get(bootId);
@@ -156,7 +160,10 @@ final class KnownBootIds {
     return ending;
   }
 
-  /** Records which run must stop. Only the first decision counts, so that one process survives. */
+  /**
+   * Records which run must stop. Only the first decision counts, because a second decision could
+   * stop the other process too.
+   */
   void end(long bootId) {
     if (ending == Header.UNKNOWN_LIFE) {
       ending = bootId;
@@ -177,8 +184,9 @@ final class KnownBootIds {
    * Returns whether enough members agree that at most one process is left.
    *
    * @param own the boot ids that this member has seen recently
-   * @param areEnough tests whether every possible majority includes this member or an agreeing one
-   * @param freshNanos the age at which a report is ignored
+   * @param areEnough is given the members that agree, and tests whether every possible majority
+   *     includes this member or one of them
+   * @param freshNanos a member's report is ignored once it is this old
    */
   boolean isOneProcess(
       List<Long> own, Predicate<Set<NodeId>> areEnough, long nowNanos, long freshNanos) {

@@ -6,7 +6,10 @@ import io.pekkoraft.message.Refusal;
 import io.pekkoraft.role.context.NodeContext;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks whether this node is a member, according to its own log and to notices from peers. */
+/**
+ * Tracks whether this node is a member, according to its own log and to the peers' messages that it
+ * has been removed.
+ */
 public final class OwnMembership {
   private final NodeContext node;
   private final DuplicateProcesses duplicates;

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * The first check on each incoming message: it must be addressed to this process, and come from a
  * member of this group that has no duplicate process. {@link IdentityRule} makes the decision, and
- * this class keeps its inputs.
+ * this class keeps the state that the rule needs.
  */
 public final class PeerCheck {
   private final NodeContext node;
@@ -44,10 +44,11 @@ public final class PeerCheck {
   }
 
   /**
-   * Returns whether a message is to be handled. A member on a {@linkplain StaleDiskCheck stale
-   * disk} handles only the messages that detect duplicate processes.
+   * Returns whether a message is to be handled. A member that has started on an {@linkplain
+   * StaleDiskCheck old copy of its disk} handles only the messages that detect duplicate processes.
    *
-   * @param onRestart called first if the sender's boot id has changed since its last message
+   * @param onRestart called before this method returns, if the sender's boot id has changed since
+   *     its last message
    */
   public boolean admit(Envelope envelope, Consumer<NodeId> onRestart) {
     Header header = envelope.header();
@@ -124,9 +125,10 @@ public final class PeerCheck {
   }
 
   /**
-   * Returns whether this member knows the peer's current start number (see {@link StaleDiskCheck}).
-   * The peer's acknowledgements count only if the number is known. Without it, this member could
-   * not detect that the peer later restarts on an old copy of its disk.
+   * Returns whether this member knows the peer's current start number, which grows with each start
+   * of the peer (see {@link StaleDiskCheck}). The peer's acknowledgements count only if the number
+   * is known. Without it, this member could not detect that the peer later restarts on an old copy
+   * of its disk.
    */
   public boolean knowsStartOf(NodeId peer) {
     return bootIds.isNumbered(peer);

@@ -18,17 +18,19 @@ import java.util.Set;
  * contacts its peers, and each peer replies with its record of the member's earlier runs. A disk
  * that is behind such a record is stale.
  *
- * <p>Each start has a number. The member stores the number once a peer's reply has shown no
- * problem, and then the peers store it too. So a stale disk is detected even after all members have
- * restarted.
+ * <p>Each start has a number, which is greater than that of the previous start. The member stores
+ * the number once a peer's reply has shown no problem, and then the peers store it too. A disk is
+ * also stale if a peer has stored a greater number than the disk has. So a stale disk is detected
+ * even after all members have restarted.
  *
- * <p>A disk can also look stale because a duplicate process has acknowledged the missing data. So a
- * member with a stale disk waits for a while, and handles only the messages that detect duplicates.
- * If no duplicate is found, the member is dismissed from the group.
+ * <p>A disk can also look stale because a duplicate process, which runs with the same member id,
+ * has acknowledged data that this disk lacks. So a member with a stale disk waits for a while, and
+ * handles only the messages that detect duplicates. If no duplicate is found, the member is
+ * dismissed from the group.
  *
  * <p>The check has a gap: a peer that was unreachable during an earlier run has no record of that
- * run. The gap would be closed if each start were recorded in the log, but then every snapshot
- * would have to carry those records.
+ * run. Recording each start in the log would close that gap, but then every snapshot would have to
+ * carry those records.
  */
 public final class StaleDiskCheck {
   /** The number of election timeouts after which all members would know of a duplicate process. */
@@ -73,7 +75,7 @@ public final class StaleDiskCheck {
 
   /**
    * Announces this start to all peers, unless it is the member's first start. The announcement also
-   * reveals a duplicate process sooner.
+   * lets the peers notice a duplicate process sooner.
    */
   public void greetAll() {
     if (!fresh) {
@@ -191,7 +193,8 @@ public final class StaleDiskCheck {
       node.record(
           new RaftEvent.StartKnown(
               new MemberStart(node.self(), node.identity().incarnation(), start)));
-    } else if (known < startOnDisk()) { // replying to an equal number could loop for ever
+    } else if (known
+        < startOnDisk()) { // an equal number gets no reply, or the exchange might never end
       remind(from);
     }
   }
@@ -217,7 +220,7 @@ public final class StaleDiskCheck {
         - (node.monotonicNanos() - olderSinceNanos);
   }
 
-  /** Describes the stale disk, or returns an empty string. */
+  /** Describes the stale disk, or returns an empty string if the disk is not stale. */
   public String reason() {
     return isOlder()
         ? "the disk of this member is an older copy: it ends at "

@@ -3,8 +3,9 @@ package io.pekkoraft.role.leadership;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Adapts the length of this member's election rounds. A round that is shorter than a round trip
- * plus a disk flush can never be won, so the length doubles in two cases:
+ * Adapts the length of this member's election rounds. A round is one attempt to collect pre-votes
+ * or votes, and its length is how long the member waits for them. A round that is shorter than a
+ * round trip plus a disk flush can never be won, so the length doubles in two cases:
  *
  * <ul>
  *   <li>A pre-vote is granted after its round has expired.
@@ -73,7 +74,8 @@ public final class ElectionRounds {
   }
 
   /**
-   * Called when an election has timed out without a reply from a member that granted the pre-vote.
+   * Called when an election has timed out, and a member that granted its pre-vote has not answered
+   * the vote request.
    */
   public void votesOverdue() {
     wereVotesOverdue = true;
@@ -93,8 +95,9 @@ public final class ElectionRounds {
 
   /**
    * Returns the minimum time that a new leader waits for its first heartbeat replies. It is twice
-   * the time that the pre-vote and the election took. The length of a round is not used, because a
-   * round that is too short for the network may have been won by luck.
+   * the time that the pre-vote and the election took. The wait is not derived from the length of a
+   * round, because that length may be too short for the network even if this member was lucky
+   * enough to win.
    */
   public long firstAnswersNanos() {
     long tookNanos = node.monotonicNanos() - attemptBeganNanos;

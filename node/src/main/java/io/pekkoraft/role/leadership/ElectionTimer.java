@@ -18,7 +18,7 @@ public final class ElectionTimer {
   private final ElectionRounds rounds;
   private final LongSupplier randomTimeout;
 
-  /** Time before {@link #start} that counts towards the first timeout. */
+  /** The part of the first timeout that counts as already elapsed when {@link #start} is called. */
   private long waitedNanos;
 
   private long timeoutNanos;
@@ -48,9 +48,10 @@ public final class ElectionTimer {
   }
 
   /**
-   * Shortens the first timeout, so that a group elects its leader sooner after a full restart. This
-   * applies only if leader stickiness has already expired while the member read its log. The member
-   * still waits for the random part of the timeout, plus a few heartbeat intervals in case a leader
+   * Shortens the first timeout, so that a group elects its leader sooner after a full restart. A
+   * member refuses votes for a while after its start (leader stickiness). The timeout is shortened
+   * only if that time has already passed while the member was reading its log. The member still
+   * waits for the random part of the timeout, plus a few heartbeat intervals in case a leader
    * exists.
    */
   public void countRecovery() {
@@ -66,7 +67,7 @@ public final class ElectionTimer {
     node.arm(Timeout.ELECTION, timeoutNanos - waitedNanos);
   }
 
-  /** Starts a new timeout after the member has slept. */
+  /** Starts a new timeout when an idle group wakes up and resumes its heartbeats. */
   public void resume() {
     reset();
     node.arm(Timeout.ELECTION, timeoutNanos);
@@ -87,7 +88,8 @@ public final class ElectionTimer {
   public void leaderMayBeDead(NodeId leader) {
     long base = node.settings().electionTimeoutNanos();
     int turn = node.state().configuration().others(leader).indexOf(node.self());
-    hasLeader = false; // Another process may soon answer at the leader's address.
+    hasLeader =
+        false; // A process that answers at the leader's address may no longer be the leader.
     waitingSinceNanos = node.contact().atNanos();
     timeoutNanos = base + Math.min(base, base / 20 + turn * base / 10);
     node.arm(Timeout.ELECTION, timeoutNanos - (node.monotonicNanos() - waitingSinceNanos));
@@ -117,7 +119,8 @@ public final class ElectionTimer {
   /**
    * Returns how much longer to wait after the normal timeout; 0 or less means not to wait. The
    * follower waits longer if elections are slow, or if the silent leader's process still responds.
-   * Either condition can end at any moment, so the result is at most one timeout.
+   * Either condition can end at any moment, so the result is at most one timeout, after which the
+   * follower checks again.
    */
   public long extraNanos() {
     if (isLeaderExcused()) {
@@ -142,8 +145,8 @@ public final class ElectionTimer {
 
   /**
    * Returns how long the leader may be silent. The time is extended if the leader's election
-   * timeout is longer than this member's. Otherwise it could expire between two of the leader's
-   * heartbeats.
+   * timeout is longer than this member's. Without that extension, this member's timeout could
+   * expire between two of the leader's heartbeats.
    */
   private long patienceNanos() {
     return timeoutNanos + stickiness.nanos() - node.settings().electionTimeoutNanos();

@@ -12,14 +12,14 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Lets a follower with fast links ask a leader with slow links to resign. Such a leader still gets
- * replies, but too late to hold a lease or to transfer the leadership.
+ * replies, but they arrive so late that it can neither hold a lease nor transfer the leadership.
  *
  * <p>Each heartbeat carries an earlier reading of the follower's clock back to the follower ({@code
  * provenNanos}). The reading is normally two round trips old when the heartbeat arrives. If that
  * age stays above two election timeouts, the follower measures its own round trips to the other
- * voters. It does so with a read index request, which non-leaders refuse at once. It asks the
- * leader to resign only if it and the voters that reply quickly form a majority without the leader.
- * So a network that is slow everywhere keeps its leader.
+ * voters. It uses a read index request as a ping, because non-leaders refuse that request at once.
+ * The follower asks the leader to resign only if the follower and the voters that reply quickly
+ * form a majority without the leader. So a network that is slow everywhere keeps its leader.
  *
  * <p>This affects only liveness, because a leader may step down at any time.
  */

@@ -15,11 +15,14 @@ import java.util.Map;
  *
  * <p>In its replies, the member promises the leader to refuse votes for that duration. Leases
  * depend on this promise, so it must survive a restart. The member therefore promises a duration
- * only once it is stored on disk. It replaces the stored duration with a shorter one only after all
- * longer promises have expired.
+ * only after it has stored that duration on disk. It replaces the stored duration with a shorter
+ * one only after all longer promises have expired.
  */
 public final class LeaderStickiness {
-  /** Caps the timeout that a leader announces, because a wrong value would be stored on disk. */
+  /**
+   * Caps the timeout that a leader announces. A huge value would be stored on disk, and would keep
+   * this member from voting even after a restart.
+   */
   private static final long LONGEST_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final NodeContext node;
@@ -62,8 +65,8 @@ public final class LeaderStickiness {
   }
 
   /**
-   * Returns the election timeout of each leader for which an alarm was raised because its timeout
-   * differs from this member's.
+   * Returns the leaders whose election timeout differs from this member's, each with its timeout.
+   * An alarm has been raised for each of them.
    */
   public Map<NodeId, Long> reportedTimeouts() {
     return Collections.unmodifiableMap(alarmed);

@@ -168,7 +168,10 @@ public final class LeadershipTransfer {
     replication.sendHeartbeats();
   }
 
-  /** Called at each heartbeat. Repeats {@code TimeoutNow}, which may have been lost. */
+  /**
+   * Called at each heartbeat. Sends {@code TimeoutNow} again, because the previous one may have
+   * been lost.
+   */
   public void beat() {
     held.forgetDone();
     targetAsked = false;

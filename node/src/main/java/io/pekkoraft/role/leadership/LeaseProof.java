@@ -49,8 +49,8 @@ final class LeaseProof {
   }
 
   /**
-   * Returns the latest start of the leader's lease that the promises of a majority support. See
-   * {@link LeaderLease#provenNanos}.
+   * Returns the time from which the leader's lease runs. This is the latest time for which a
+   * majority of the voters has given its promise. See {@link LeaderLease#provenNanos}.
    */
   long quorumProvenNanos() {
     long own = proven(node.monotonicNanos(), stickiness.promisedNanos());

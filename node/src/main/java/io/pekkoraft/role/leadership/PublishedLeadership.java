@@ -37,8 +37,8 @@ public final class PublishedLeadership {
 
   /**
    * @param byTransfer whether a leadership transfer triggered the election
-   * @param earlierLeasesNanos how long the leases that were granted under earlier leaders may
-   *     remain valid
+   * @param earlierLeasesNanos how long a lease that an earlier leader granted to a process, such as
+   *     the host of a singleton, may remain valid
    */
   public PublishedLeadership(
       NodeContext node,
@@ -96,7 +96,7 @@ public final class PublishedLeadership {
   }
 
   /**
-   * Returns how long the leases that were granted under this leader or an earlier one may remain
+   * Returns how long a lease that this leader or an earlier one has granted to a process may remain
    * valid.
    */
   long leasesNanos() {

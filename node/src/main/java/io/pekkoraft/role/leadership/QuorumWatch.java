@@ -8,9 +8,9 @@ import java.util.Map;
 /**
  * Measures how long a leader has had no reply from a majority (thesis 6.2). It measures <em>running
  * time</em>, which is the sum of the gaps between heartbeat ticks. Each gap is capped at two
- * heartbeat intervals. Because of the cap, a leader whose process was paused has time to read its
- * queued replies. Late ticks still count, so an isolated leader steps down even if its timer is
- * always a little late.
+ * heartbeat intervals. A long pause of the process therefore counts only as a short gap, and the
+ * leader has time to read its queued replies afterwards. Late ticks still count, so an isolated
+ * leader steps down even if its timer is always a little late.
  *
  * <p>Leases do not depend on this class. They use the send times of acknowledged messages.
  */
@@ -25,7 +25,8 @@ public final class QuorumWatch {
   private boolean hadQuickAnswers;
 
   /**
-   * @param firstAnswersNanos {@link ElectionRounds#firstAnswersNanos}
+   * @param firstAnswersNanos the minimum time to wait for the first replies; see {@link
+   *     ElectionRounds#firstAnswersNanos}
    */
   public QuorumWatch(NodeContext node, long firstAnswersNanos) {
     this.node = node;
@@ -86,7 +87,7 @@ public final class QuorumWatch {
   /**
    * Returns whether this leader must step down for lack of a majority. A new leader uses the longer
    * timeout {@code firstAnswersNanos} until it has seen quick replies, because a congested network
-   * delivers messages in bursts.
+   * delivers replies in bursts, with long pauses between them.
    */
   public boolean isLost() {
     return quietNanos() >= node.settings().electionTimeoutNanos()

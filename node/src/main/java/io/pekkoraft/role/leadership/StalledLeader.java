@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * healthier. If all members are slow, the leader stays.
  */
 final class StalledLeader {
-  /** The pause between attempts. A transfer takes at most one election timeout. */
+  /**
+   * The pause between two attempts to transfer the leadership. It is longer than a transfer, which
+   * takes at most one election timeout.
+   */
   private static final int PAUSE_ELECTION_TIMEOUTS = 2;
 
   private final NodeContext node;
@@ -25,8 +28,9 @@ final class StalledLeader {
   private @Nullable Long triedNanos;
 
   /**
-   * The last log index at the time when this leader found that its store is damaged or that its
-   * results differ from a majority's; otherwise 0. A successor must have applied this index.
+   * The last log index at the time when this leader found that its state needs repair, or 0 if the
+   * state needs none. The state needs repair if the store is damaged, or if the results of commands
+   * differ from a majority's. A successor must have applied this index.
    */
   private long damageSeenAt;
 
@@ -84,8 +88,8 @@ final class StalledLeader {
 
   /**
    * Transfers the leadership because this member's results differ from a majority's, or because its
-   * store is damaged. Its state has to be replaced, and only a follower can fetch a snapshot from a
-   * voter.
+   * store is damaged. The member's state has to be replaced with a voter's snapshot, and the member
+   * can fetch that snapshot only as a follower.
    */
   private void makeWayForRepair() {
     if (damageSeenAt == 0) {

@@ -37,7 +37,10 @@ public final class StateFromLearners {
     this.leadership = leadership;
   }
 
-  /** Called with each heartbeat, unless the leadership is being handed over. */
+  /**
+   * Starts fetching a snapshot if this leader needs one and a learner has the state. Called with
+   * each heartbeat, unless the leadership is being handed over.
+   */
   public void beat() {
     NodeState state = node.state();
     long awaited = applying.awaitsStateAt();

@@ -8,7 +8,10 @@ import java.util.Comparator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the target of a leadership transfer, and checks whether it is ready. */
+/**
+ * Chooses the target of a leadership transfer, and checks whether that target is ready to take
+ * over.
+ */
 final class Successors {
   private final NodeContext node;
   private final Replication replication;
@@ -89,8 +92,8 @@ final class Successors {
   }
 
   /**
-   * Returns whether enough other voters to form a majority could store their votes within an
-   * election timeout.
+   * Returns whether a majority of the voters, not counting this leader, could write their votes to
+   * disk within an election timeout.
    */
   boolean writeInTime() {
     return node.state().configuration().isMajority(this::writesInTime);

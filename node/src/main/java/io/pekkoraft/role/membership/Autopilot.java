@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes and reports the automatic changes of members and leadership that {@link AutopilotRule}
- * decides on. It acts only while this member is the leader, but keeps its record of past leadership
- * transfers across terms.
+ * Changes the members and transfers the leadership automatically, as {@link AutopilotRule} decides,
+ * and reports each action. It acts only while this member is the leader, but keeps its record of
+ * past leadership transfers across terms.
  */
 public final class Autopilot {
   private final NodeContext node;
@@ -35,8 +35,8 @@ public final class Autopilot {
   private int voters;
 
   /**
-   * When the number of voters last changed, measured in the leader's running time ({@link
-   * PeerLiveness#ranNanos}).
+   * When the number of voters last changed. The clock is {@link PeerLiveness#ranNanos}, which
+   * leaves out the pauses of the leader's process.
    */
   private long votersSinceNanos;
 

@@ -17,11 +17,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the group's epoch to the log, once the replicated state needs it and all members support
- * that entry. The state needs the epoch to build the ids of effects. It also needs the epoch once
- * the session table has refused a request. Older releases cannot read the entry, so it rules out a
- * downgrade. It is therefore written as late as possible, except in a restored or recovered group
- * (see {@link #openingEntry}). An instance lasts for one term.
+ * Writes an entry with the group's epoch to the log, once the replicated state needs the epoch and
+ * all members support such an entry. The state needs the epoch to build the ids of effects. It also
+ * needs the epoch once the session table has refused a request (see {@code
+ * ProtocolState.needsEpoch}). Older releases cannot read the entry, so writing it rules out a
+ * downgrade. The entry is therefore written as late as possible, except in a restored or recovered
+ * group (see {@link #openingEntry}). An instance lasts for one term.
  */
 public final class EpochRecorder {
 
@@ -77,7 +78,10 @@ public final class EpochRecorder {
         : null;
   }
 
-  /** Called only after all entries of earlier terms have been applied. */
+  /**
+   * Notes whether the state needs the epoch. Called only after all entries of earlier terms have
+   * been applied.
+   */
   public void applied(NodeCommand.Applied applied) {
     isNeeded = applied.needsEpoch() && applied.epoch() != epoch();
     hasEpoch = applied.epoch() != 0;
@@ -94,8 +98,8 @@ public final class EpochRecorder {
 
   /**
    * Returns whether effects may run now. Effects wait while the epoch is about to be written,
-   * because that changes their ids. Once this method returns true, the ids stay fixed for all
-   * entries that the state machine has received so far.
+   * because the epoch entry changes their ids. Once this method returns true, the ids stay fixed
+   * for all entries that the state machine has received so far.
    */
   public boolean releasesEffects() {
     if (isUnderWay() || (isNeeded && appliers().allMatch(this::mayUnderstand))) {

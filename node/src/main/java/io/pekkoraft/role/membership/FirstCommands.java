@@ -16,8 +16,8 @@ import java.util.List;
 /**
  * Holds back the first commands of a new group until the leader has activated the newest state
  * machine version that all members support. Every log begins with version 1, which may have bugs
- * that later versions fix. A group that already has commands never waits, or it would stall
- * whenever a rolling upgrade takes a member down.
+ * that later versions fix. A group that already has commands never waits for a newer version.
+ * Otherwise it would stall whenever a rolling upgrade takes a member down.
  *
  * <p>This class only delays commands, and leaves the choice of the version to {@link
  * VersionUpgrade}. An instance lasts for one term.
@@ -46,7 +46,10 @@ public final class FirstCommands {
     this.arePending = node.version() > 1 && isUnused(node.state().log());
   }
 
-  /** A compacted log is assumed to have contained commands. */
+  /**
+   * Returns whether the log has never held a command. A compacted log is assumed to have contained
+   * commands.
+   */
   private static boolean isUnused(RaftLog log) {
     if (log.base().index() > 0) {
       return false;
@@ -72,8 +75,8 @@ public final class FirstCommands {
   }
 
   /**
-   * Returns false once a command has been let through, or if the state machine has only one
-   * version.
+   * Returns whether the group's first commands are still to come. The result is false once a
+   * command has been let through, or if the state machine has only one version.
    */
   public boolean arePending() {
     return arePending;

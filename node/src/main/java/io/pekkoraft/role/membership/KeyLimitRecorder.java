@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Writes this leader's size limit for the table of idempotency keys to the log. Members take the
  * limit from the log and never from their own settings, so they all refuse the same commands.
  *
- * <p>Release 0.3.0 cannot read such an entry, so the first one is postponed until the key table is
- * a quarter full. The entry is written only if all members, including witnesses, support it. An
- * instance lasts for one term.
+ * <p>Release 0.3.0 cannot read an entry with a limit, so writing one rules out a downgrade. The
+ * first such entry is therefore postponed until the key table is a quarter full. The entry is
+ * written only if all members, including witnesses, support it. An instance lasts for one term.
  */
 public final class KeyLimitRecorder {
   private static final int USED_PART = 4;
@@ -33,7 +33,10 @@ public final class KeyLimitRecorder {
     this.liveness = liveness;
   }
 
-  /** Called only after all entries of earlier terms have been applied. */
+  /**
+   * Reads the key table's current size and limit. Called only after all entries of earlier terms
+   * have been applied.
+   */
   public void applied() {
     room = node.keyRoom();
   }

@@ -35,9 +35,9 @@ import java.util.function.Consumer;
  * MembershipRule} refuses those that are based on an outdated configuration. So a new member that
  * is catching up delays only its own promotion.
  *
- * <p>A leader that would lose its vote first transfers the leadership to a remaining voter, which
- * then gets the request. If no voter can take over, the leader makes the change itself, and
- * afterwards transfers the leadership or steps down.
+ * <p>If a change would remove the leader from the voters, the leader first transfers the leadership
+ * to a remaining voter, which then gets the request. If no voter can take over, the leader makes
+ * the change itself, and afterwards transfers the leadership or steps down.
  */
 public final class MembershipChange {
 
@@ -48,13 +48,16 @@ public final class MembershipChange {
     /** When the change was first requested. */
     long sinceNanos;
 
-    /** The same moment, measured in the leader's running time ({@link QuorumWatch#ranNanos}). */
+    /**
+     * When the change was first requested, on the clock {@link QuorumWatch#ranNanos}, which leaves
+     * out the pauses of the leader's process.
+     */
     long sinceRanNanos;
 
     final long endNanos;
     boolean triedTransfer;
 
-    /** Whether {@link MembershipRule#isBegun} has ever been true. */
+    /** Whether {@link MembershipRule#isBegun} has ever been true for this change. */
     boolean isBegun;
 
     /** Whether the configuration has ever contained all wanted members, at least as learners. */
@@ -308,8 +311,9 @@ public final class MembershipChange {
   }
 
   /**
-   * Notifies removed members, which receive no more entries. A member that misses the notice gets
-   * it again when it requests a pre-vote.
+   * Tells removed members of their removal. They cannot learn of it from the log, because they
+   * receive no more entries. A member that misses the notice gets it again when it requests a
+   * pre-vote.
    */
   private void tellLeaving() {
     if (!leaving.isEmpty() && node.state().isConfigurationCommitted()) {
@@ -328,8 +332,8 @@ public final class MembershipChange {
   }
 
   /**
-   * Returns the last log index at the start of the current round. A new round begins if the current
-   * one has lasted an election timeout.
+   * Returns the index at which the log ended when the current catch-up round began. A new round
+   * begins if the current one has lasted an election timeout.
    */
   private long roundIndex() {
     if (node.monotonicNanos() - roundNanos >= node.settings().electionTimeoutNanos()) {
@@ -392,7 +396,10 @@ public final class MembershipChange {
    */
   private ReplacedMember replacedMember(PendingChange present, NodeId member) {
     Progress progress = replication.progress(member);
-    long beatNanos = node.settings().heartbeatInterval().toNanos(); // send times may run ahead
+    long beatNanos =
+        node.settings()
+            .heartbeatInterval()
+            .toNanos(); // a margin, because send times may be ahead of the clock
     if (member.equals(node.self())
         || (progress != null && progress.ackedSentNanos() - present.sinceNanos - beatNanos > 0)) {
       return ReplacedMember.RUNS;
@@ -405,7 +412,8 @@ public final class MembershipChange {
   // --- removing the leader
 
   /**
-   * Returns true if a leadership transfer has begun, after which the new leader gets the request.
+   * Tries to transfer the leadership if the change removes this leader from the voters. Returns
+   * true if a transfer has begun, in which case the new leader will get the request.
    */
   private boolean handsOver(PendingChange present) {
     Configuration wanted = present.members.wanted();
@@ -420,7 +428,7 @@ public final class MembershipChange {
   }
 
   /**
-   * Returns true if a committed configuration has removed this leader's vote, and no member has
+   * Returns true if this leader is not a voter in the committed configuration, and no member has
    * taken over. Called at each heartbeat.
    */
   public boolean mustStepDown() {

@@ -11,9 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how long each follower has been silent, or how long it has been responsive and up to date.
- * It counts only the leader's running time since the election (see {@link QuorumWatch}). So a
- * member does not appear lost merely because the leader was isolated, was paused, or is new.
+ * Tracks how long each follower has been silent, or else how long it has been responsive and up to
+ * date. It counts only the leader's running time, which is the time since the election without the
+ * pauses of the leader's process (see {@link QuorumWatch}). So a member does not appear lost merely
+ * because the leader was isolated, was paused, or is new.
  */
 public final class PeerLiveness {
 
@@ -23,7 +24,8 @@ public final class PeerLiveness {
    */
   private static final class Seen {
     /**
-     * Compared by identity, because a member that rejoins under the same id gets a new instance.
+     * Compared by identity to detect that a member has rejoined under the same id, because it then
+     * gets a new {@link Progress}.
      */
     final Progress progress;
 
@@ -32,7 +34,7 @@ public final class PeerLiveness {
 
     /**
      * The time since which the follower has kept up with both storing and applying entries. It is a
-     * reading of the monotonic clock, so it includes time asleep.
+     * reading of the monotonic clock, so the time in which an idle group sleeps counts too.
      */
     @Nullable Long fitSinceNanos;
 
@@ -48,7 +50,10 @@ public final class PeerLiveness {
   private final QuorumWatch quorum;
   private final Map<NodeId, Seen> seen = new HashMap<>();
 
-  /** The commit index at the start of this round. A round lasts one election timeout. */
+  /**
+   * The commit index at the start of the current round. The followers' progress is checked in
+   * rounds, each of which lasts one election timeout.
+   */
   private long roundCommitIndex;
 
   /** The commit index at the start of the previous round. */

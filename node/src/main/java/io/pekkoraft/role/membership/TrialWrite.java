@@ -6,8 +6,9 @@ import io.pekkoraft.role.replication.Replication;
 
 /**
  * Tests the members' disks with an empty <em>trial entry</em> before the leader changes the voters.
- * A joint configuration cannot be undone, and blocks all writes if its majority depends on a broken
- * disk. In an idle group, such a disk looks healthy until it has something to store.
+ * A joint configuration cannot be undone, and blocks all writes if it needs a member with a broken
+ * disk for a majority. In an idle group, a broken disk looks healthy until it has something to
+ * store.
  */
 public final class TrialWrite {
   /**

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * support it. That includes learners, and members that are joining or leaving. A majority is not
  * enough, because the members that are not yet upgraded would stop applying commands.
  *
- * <p>A reported version does not count if the member has since restarted or gone silent, because it
- * may return with an older state machine.
+ * <p>Each member reports the newest version that it supports. A report does not count if the member
+ * has since restarted or gone silent, because the member may come back with an older state machine.
  */
 public final class VersionUpgrade {
   private final NodeContext node;
@@ -66,7 +66,8 @@ public final class VersionUpgrade {
   /**
    * Returns whether this leader expects to activate a newer version soon.
    *
-   * @param expectsSilent whether members that have not replied yet are assumed to support it
+   * @param expectsSilent whether members that have not replied yet are assumed to support that
+   *     version
    */
   boolean mayRise(boolean expectsSilent) {
     int next = Math.max(1, activeVersion) + 1;

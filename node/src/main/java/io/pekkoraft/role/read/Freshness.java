@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An upper bound on the age of this member's state. The bound rests on a <em>proof</em> from the
- * leader, which consists of a commit index and a time. The index covers all writes that were
- * completed before that time, which is when a majority last confirmed the leadership. The leader
+ * leader, which consists of a commit index and a time. The time is when a majority last confirmed
+ * the leadership, and the index covers all writes that were completed before then. The leader
  * expresses the time on the follower's clock, using the clock reading in the follower's latest
  * reply.
  */
@@ -68,8 +68,8 @@ final class Freshness {
    * The age is then no longer a true bound, so reads must not use it.
    *
    * <p>The frozen age is also capped. A group sleeps only when all members have applied everything,
-   * so a high age can only be due to late messages. Without the cap, the member would fail its
-   * readiness check for the whole sleep.
+   * so the state is current. A high age can then only mean that the latest proof was delayed.
+   * Without the cap, the member would fail its readiness check for the whole sleep.
    */
   void pause() {
     long now = node.monotonicNanos();

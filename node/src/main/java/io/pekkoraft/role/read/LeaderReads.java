@@ -20,11 +20,11 @@ import java.util.List;
 
 /**
  * The leader's side of ReadIndex (thesis 6.4), which serves reads without a log entry. A read must
- * see the commit index as of its arrival, and this member must still have been the leader then. So
- * a majority has to acknowledge a message that was sent after the read arrived. A new leader first
- * commits an entry of its own term, because until then its commit index may be too low. The commit
- * index may also be too low while {@link FlushNotices} allow a follower to commit entries before
- * the leader does.
+ * see all entries that were committed when it arrived. This member's commit index covers them only
+ * if it was still the leader at that time. So a majority has to acknowledge a message that was sent
+ * after the read arrived. A new leader first commits an entry of its own term, because until then
+ * its commit index may be too low. The commit index may also be too low while {@link FlushNotices}
+ * allow a follower to commit entries before the leader does.
  */
 public final class LeaderReads {
   private static final byte[] NOTHING = {};
@@ -52,7 +52,8 @@ public final class LeaderReads {
   /**
    * A peer that requests a read index for its clients.
    *
-   * @param bootId the peer's boot id; a reply must not reach a later run, which has different reads
+   * @param bootId the peer's boot id; the reply must not reach the peer after a restart, because
+   *     the index may be too old for the peer's new reads
    */
   private record Member(NodeContext node, NodeId id, long bootId, long round, RequestTrace trace)
       implements Requester {
@@ -108,8 +109,8 @@ public final class LeaderReads {
   }
 
   /**
-   * Records how fresh the commit index is: the latest time for which this leader can prove that the
-   * index covers all writes completed by then.
+   * Records the commit index together with a time. This leader can prove that the index covers all
+   * writes that were completed by that time.
    */
   public void proveFreshness() {
     NodeState state = node.state();
@@ -125,12 +126,16 @@ public final class LeaderReads {
     proceed();
   }
 
-  /** Advances the rounds. Called after a new read, a reply from a voter, or a commit. */
+  /**
+   * Advances the rounds, each of which confirms the leadership for one batch of reads. Called after
+   * a new read, a reply from a voter, or a commit.
+   */
   public void proceed() {
     begin();
     if (rounds.isUnderWay() && notices.completeUntilNanos() - askedNanos >= 0) {
-      // Either index is high enough for these reads. The lower one is used, because a follower
-      // treats the index in the reply as committed.
+      // Both readIndex and the commit index are high enough for these reads. The lower one is used,
+      // because readIndex may not be committed, and a follower treats the index in the reply as
+      // committed.
       long index = Math.min(readIndex, node.state().commitIndex());
       rounds.end().forEach(requester -> requester.onReadIndex(index));
       begin();

@@ -6,9 +6,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Batches the reads that wait for a read index. Only one round is in flight at a time, and a read
- * that arrives meanwhile joins the next one. It must not join the round in flight, because that
- * round's index may be older than the read.
+ * Batches the reads that wait for a read index. A round is one request for a read index, which
+ * serves one batch. Only one round is in flight at a time, and a read that arrives meanwhile joins
+ * the next one. It must not join the round in flight, because that round's index may miss writes
+ * that were confirmed before the read arrived.
  */
 final class ReadRounds<T> {
   private List<T> queued = new ArrayList<>();

@@ -48,7 +48,7 @@ public final class Reads {
    * @return false if the leader has to be asked
    */
   public boolean takeWithoutLeader(ReadRequest read, Runnable proveFreshness) {
-    applying.handDeferred(); // Entries that wait to be applied would make the state look older.
+    applying.handDeferred(); // Apply deferred entries first, or the state would look older.
     ReadConsistency consistency = read.consistency();
     long index = Freshness.UNKNOWN;
     if (consistency instanceof ReadConsistency.Local) {
@@ -75,8 +75,9 @@ public final class Reads {
   }
 
   /**
-   * Called when the member of an idle group falls asleep or wakes. When a read checks the age of
-   * the state, the time asleep is included. When the status reports the age, that time is left out.
+   * Called when an idle group falls asleep, which means that it stops its heartbeats, and when it
+   * wakes. When a read checks the age of the state, the time asleep is included. When the status
+   * reports the age, that time is left out.
    */
   public void sleeps(boolean asleep) {
     if (asleep) {

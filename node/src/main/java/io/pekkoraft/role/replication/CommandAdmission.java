@@ -71,7 +71,8 @@ public final class CommandAdmission {
     }
     boolean tooManyWait = uncommittedBytes + bytes > settings.maxUncommittedBytes();
     if (!tooManyWait && budget.awaitsRepair()) {
-      // Refuse with MemberFailed: Overloaded has no reason field, and makes clients retry.
+      // The log is full because no snapshot can be written. The refusal is MemberFailed, because
+      // Overloaded cannot give that reason, and would make clients retry.
       return budget.takesForRepair(bytes) ? null : new Outcome.MemberFailed(budget.trouble());
     }
     boolean full = tooManyWait || !budget.hasRoom();
@@ -99,8 +100,8 @@ public final class CommandAdmission {
   }
 
   /**
-   * Refuses to skip a very old command, because a member that undoes it would need all later
-   * commands in the heap at once.
+   * Refuses to skip a very old command, because a member that has applied it would have to roll
+   * back and apply all later commands again. It would need all of them in the heap at once.
    */
   private @Nullable Outcome refusalOfOld(SkippedEntry skip) {
     RaftLog log = node.state().log();

@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
  * load.
  */
 public final class CommitNotices {
-  /** Pekko's scheduler rounds this up to its tick, which is 10 ms by default. */
+  /**
+   * The delay from a commit to the extra heartbeat. Pekko's scheduler rounds it up to its tick,
+   * which is 10 ms by default.
+   */
   private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final NodeContext node;

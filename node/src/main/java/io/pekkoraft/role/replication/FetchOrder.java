@@ -36,7 +36,10 @@ final class FetchOrder implements SnapshotDelivery {
   private LogPosition last;
   private long stored;
 
-  /** Orders a snapshot that is recent enough for the leader's log to continue from it. */
+  /**
+   * Creates an order for a snapshot that is so recent that the leader still has all log entries
+   * after it.
+   */
   FetchOrder(NodeContext node, Retention retention, Replication replication, NodeId follower) {
     this(node, retention, replication, follower, LogPosition.ZERO);
   }
@@ -55,7 +58,10 @@ final class FetchOrder implements SnapshotDelivery {
     this.begunNanos = node.monotonicNanos();
   }
 
-  /** Orders a snapshot that replaces only the state, because the follower has the log. */
+  /**
+   * Creates an order for a follower that has the log, and needs a snapshot only to replace its
+   * state.
+   */
   static FetchOrder ofState(
       NodeContext node, Retention retention, Replication replication, NodeId follower, long index) {
     return new FetchOrder(node, retention, replication, follower, position(node, index));
@@ -78,8 +84,8 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Sends the order. If no other source is known, waits briefly first, because a new leader has yet
-   * to learn of the followers' snapshots.
+   * Sends the order. If this leader is the only known source, it waits briefly first, because a new
+   * leader has yet to learn of the followers' snapshots.
    */
   @Override
   public void proceed() {
@@ -115,8 +121,8 @@ final class FetchOrder implements SnapshotDelivery {
 
   /**
    * Asks the other followers to keep the log after the snapshot, because one of them may be the
-   * next leader. The follower that fetches the snapshot asks them too. But if it has just started,
-   * its request may arrive after they have compacted their logs.
+   * next leader. The follower that fetches the snapshot asks them too. But if that follower has
+   * just started, its request may arrive after they have compacted their logs.
    */
   private void askToKeep(SnapshotDescriptor snapshot, List<Progress> others) {
     for (Progress other : others) {
@@ -134,8 +140,8 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Returns the index of the newest snapshot that a follower has and that this leader's log can
-   * continue. If there is none, returns the index of the leader's own snapshot.
+   * Returns the index of the newest snapshot among the followers, provided that this leader still
+   * has the log entries after it. If there is none, returns the index of the leader's own snapshot.
    */
   private long newest() {
     long newest = 0;

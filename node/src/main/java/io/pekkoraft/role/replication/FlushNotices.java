@@ -12,32 +12,35 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Lets a follower commit the writes that it has forwarded, which saves them a round trip. After a
- * flush, the leader sends that follower a {@link FlushNotice}, and the follower commits the entries
- * that both it and the leader have on disk ({@link CommitRule#decideAtFollower}).
+ * Lets a follower commit the writes that it has forwarded, so that each such write takes one round
+ * trip less. After flushing the entries to its own disk, the leader sends that follower a {@link
+ * FlushNotice}, and the follower commits the entries that both it and the leader have on disk
+ * ({@link CommitRule#decideAtFollower}).
  *
  * <p><b>No committed entry is lost.</b> An entry is committed once a majority has stored it during
  * the entry's own term (Raft 5.4.2). The proof (5.4.3) does not depend on which member counts the
  * copies, or when. The notice proves that the leader has stored the entry, and the follower checks
  * its own copy and the term. The leader sends the notice only if that follower's acknowledgement
- * would complete a majority, so the rules for learners, restarts and duplicate processes apply
- * unchanged. Notices are sent only while the configuration is committed, so a follower never
- * commits a change of the members in this way. Any later configuration follows the announced
- * entries in the log, so every candidate that uses that configuration has those entries.
+ * would complete a majority, so learners, restarted members and duplicate processes are excluded
+ * just as when the leader counts the copies. Notices are sent only while the configuration is
+ * committed, so a follower never commits a change of the members in this way. Any later
+ * configuration comes after the entries of the notice in the log, so every candidate that uses that
+ * configuration has those entries.
  *
  * <p><b>No read is stale.</b> A follower can now confirm a write that is beyond the leader's commit
- * index, but only through a notice. A notice is <em>open</em> until the leader has committed its
- * index. For each open notice, the leader records the latest time at which the follower had
- * certainly not used it to commit anything. At first, that is the send time of the notice. It
- * advances to the send time of a later heartbeat if the follower has not restarted, and its reply
- * shows no uncommitted entry on its disk. The leader's commit index covers all writes that were
- * confirmed before the earliest of these times. Every kind of read relies on that time, which
- * {@link #completeUntilNanos} returns. A later leader needs no such record, because it commits an
- * entry of its own before it serves reads.
+ * index, but only through a notice. A notice is <em>open</em> until the leader has committed the
+ * notice's index. For each open notice, the leader records a time up to which the follower has
+ * certainly not used the notice to commit anything. At first, that is the send time of the notice.
+ * The time advances to the send time of a later heartbeat if the follower's reply shows no
+ * uncommitted entry on its disk, and the follower has not restarted. The leader's commit index
+ * covers all writes that were confirmed before the earliest of these times. Every kind of read
+ * relies on that time, which {@link #completeUntilNanos} returns. A later leader needs no such
+ * record, because it commits an entry of its own before it serves reads.
  *
- * <p>A read therefore waits for a disk only if the follower falls silent or restarts while its
- * notice is open. Code that reads the leader's state directly under its lease would bypass this
- * check, so an application's own groups send no notices.
+ * <p>A follower that falls silent or restarts cannot advance the time of its open notice. Only then
+ * must a read wait until another follower has stored the entries and the leader has committed them.
+ * An application may read the leader's state directly while the leader has its lease. Such a read
+ * would ignore open notices, so an application's own groups send none.
  */
 public final class FlushNotices {
   private static final class OpenNotice {

@@ -97,8 +97,9 @@ final class HeartbeatSender {
         clock.transferId(),
         node.settings().electionTimeoutNanos(),
         // The commit index covers all writes that were confirmed before completeUntilNanos. That
-        // time is converted here to the follower's clock. The follower's clock reading is from the
-        // past, so the result can only be too early, which is safe.
+        // time is converted here to the follower's clock. The conversion uses an earlier reading of
+        // the follower's clock as if it were current. So the result can only be too early, which is
+        // safe.
         knowsCommitted && heard != null
             ? heard - (nowNanos - replication.flushNotices().completeUntilNanos())
             : Heartbeat.NOTHING_PROVEN,
@@ -158,8 +159,8 @@ final class HeartbeatSender {
   }
 
   /**
-   * Notes whether the follower's results equal the leader's. This determines which hashes the next
-   * heartbeat carries.
+   * Notes whether the follower's command results equal the leader's. This determines which hashes
+   * the next heartbeat carries.
    */
   void compareResults(Progress progress, HeartbeatReply reply) {
     int own = results.hashAt(reply.appliedIndex());

@@ -4,8 +4,9 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Supplies the timestamp and the leadership transfer id for a leader's messages. Followers order
- * the messages by the timestamp, and echo it so that the leader can match their replies.
+ * Supplies the timestamp and the leadership transfer id for a leader's messages. Followers use the
+ * timestamp to tell which message is newer. They also echo it, so that the leader knows which
+ * message a reply answers.
  */
 public final class LeaderClock {
   private final NodeContext node;

@@ -37,8 +37,8 @@ public final class LogClock {
   }
 
   /**
-   * Starts the clock when this term's first entry is applied, because all earlier times are known
-   * by then.
+   * Starts the clock when this term's first entry is applied, because the timestamps of all earlier
+   * entries are known by then.
    */
   public void applied(NodeCommand.Applied applied) {
     if (!known && applied.index() >= firstIndex) {

@@ -37,7 +37,10 @@ public final class Progress {
   private @Nullable Long clockNanos;
   private int version;
 
-  /** The last index up to which the follower's results are known to equal the leader's. */
+  /**
+   * The members compare hashes of their command results, to detect diverged state machines. This is
+   * the last index up to which the follower's results are known to equal the leader's.
+   */
   private long agreedIndex;
 
   /** An index at or before which the results differ, or 0 if no difference is known. */
@@ -61,8 +64,8 @@ public final class Progress {
   private boolean needsSingles;
 
   /**
-   * Every heartbeat since {@link #singlesNanos} has carried the single result hashes up to this
-   * index. The value is 0 if no such heartbeat awaits a reply.
+   * Every heartbeat since {@link #singlesNanos} has carried the hash of each single result up to
+   * this index. The value is 0 if no such heartbeat awaits a reply.
    */
   private long singlesThrough;
 
@@ -158,14 +161,15 @@ public final class Progress {
   }
 
   /**
-   * Returns how long the follower has been silent, excluding time asleep. A small value therefore
-   * does not prove recent contact, so leases and reads use {@link #ackedSentNanos} instead.
+   * Returns how long the follower has been silent, not counting the time in which the idle group
+   * slept and sent no heartbeats. A small value therefore does not prove recent contact, so leases
+   * and reads use {@link #ackedSentNanos} instead.
    */
   public long quietNanos(long nowNanos) {
     return nowNanos - LeaderClock.later(ackedSentNanos, wokeNanos);
   }
 
-  /** Restarts the timeouts for a follower that was asleep, when the leader wakes. */
+  /** Restarts this follower's timeouts when the group wakes from its sleep. */
   public void wakes(long nowNanos) {
     wokeNanos = nowNanos;
     progressedNanos = nowNanos;
@@ -330,7 +334,10 @@ public final class Progress {
     return differedThrough;
   }
 
-  /** Returns the follower's latest clock reading since it started, or null. */
+  /**
+   * Returns the latest reading of the follower's clock, or null if the follower has reported none
+   * since it started.
+   */
   @Nullable Long clockNanos() {
     return clockNanos;
   }
@@ -362,7 +369,7 @@ public final class Progress {
 
   /**
    * Returns whether the follower has rejected the latest probe at an index that it had already
-   * acknowledged. Reordered messages cannot explain that, so it has lost entries.
+   * acknowledged. Reordered messages cannot explain that, so the follower must have lost entries.
    */
   boolean contradicts(long previousIndex, long sentNanos) {
     return mode == Mode.PROBE

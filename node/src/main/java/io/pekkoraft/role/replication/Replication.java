@@ -115,8 +115,9 @@ public final class Replication {
   }
 
   /**
-   * Returns the last index that the voter's newest snapshot covers, or the last index in its state
-   * machine's own store. Returns {@code Long.MAX_VALUE} if that is unknown or the voter is silent.
+   * Returns the last index that the voter's saved state covers. The saved state is the newest
+   * snapshot, or the state machine's own store if it has one. Returns {@code Long.MAX_VALUE} if
+   * that is unknown or the voter is silent.
    */
   long snapshotIndex(NodeId voter) {
     if (voter.equals(node.self())) {
@@ -153,8 +154,8 @@ public final class Replication {
   /**
    * Returns the latest time at which this member was certainly still the leader. It is the send
    * time of the latest message that a majority has acknowledged. A restarted voter counts only
-   * after it has reported its start number, which is used to detect an old copy of its disk ({@code
-   * StaleDiskCheck}). The same rule applies to commits.
+   * after it has reported its start number. That number grows with each start, and reveals a start
+   * on an old copy of the disk ({@code StaleDiskCheck}). The same rule applies to commits.
    */
   public long ledUntilNanos() {
     long now = node.monotonicNanos();
@@ -193,8 +194,8 @@ public final class Replication {
   }
 
   /**
-   * Runs the handler with the sender's progress. Ignores replies to messages from before this
-   * election.
+   * Runs the handler with the sender's progress. Ignores replies to messages that were sent before
+   * this leader was elected.
    */
   private void withSender(NodeId from, long sentNanos, Consumer<Progress> handler) {
     Progress progress = progress(from);
@@ -323,7 +324,8 @@ public final class Replication {
     if (!storedLog.mayHaveLogFrom(progress, from)) {
       snapshots.startSnapshot(progress);
     } else if (previous < sendLimit(progress)) {
-      // The condition prevents endless reads for a witness that may not get more entries yet.
+      // A witness may have reached its send limit. Without this condition, the leader would keep
+      // reading entries from disk that it is not allowed to send yet.
       storedLog.read(progress, from);
     }
   }
