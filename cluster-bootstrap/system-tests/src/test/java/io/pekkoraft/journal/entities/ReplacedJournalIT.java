@@ -81,6 +81,8 @@ class ReplacedJournalIT {
     assertThat(ask("d", "between")).isEqualTo("stopped");
     assertThat(ask("d", "health")).contains("a recovery or restore has replaced");
 
+    // No node has joined the recovered group yet, so node a would refuse to replace a working one.
+    kill("bc");
     start("a", "data");
     assertThat(ask("d", "!")).isEqualTo("old+new!");
   }
