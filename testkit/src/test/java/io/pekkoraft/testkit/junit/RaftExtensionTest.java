@@ -40,7 +40,7 @@ class RaftExtensionTest {
     public void restore(InputStream in) {}
   }
 
-  /** Abstract, so that JUnit does not run it. */
+  /** A test class that declares no kit. It is abstract, so that JUnit does not run it. */
   private abstract static class Silent {
     @RaftTest
     @SuppressWarnings({"unused", "UnusedMethod"}) // looked up by name
@@ -88,7 +88,7 @@ class RaftExtensionTest {
   }
 
   @Test
-  void a_kit_outside_the_class_of_the_test_is_not_silently_ignored() throws Exception {
+  void a_kit_that_is_declared_outside_the_tests_own_class_causes_an_error() throws Exception {
     Method silent = Silent.class.getDeclaredMethod("says_nothing", Cluster.class);
     assertThatThrownBy(() -> DeclaredKit.ofRaftTest(silent, Silent.class))
         .isInstanceOf(ExtensionConfigurationException.class)

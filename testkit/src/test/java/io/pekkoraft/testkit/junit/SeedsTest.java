@@ -17,8 +17,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 class SeedsTest {
 
   /**
-   * Only the tests below run this class. Maven skips it, because its name does not end in {@code
-   * Test} or {@code IT}.
+   * This class is run only by the tests below. Maven skips it, because its name does not end in
+   * {@code Test} or {@code IT}.
    */
   static class Story {
     static final class Nothing implements StateMachine {

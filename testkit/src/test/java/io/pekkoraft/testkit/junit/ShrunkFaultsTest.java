@@ -61,7 +61,7 @@ class ShrunkFaultsTest {
     }
   }
 
-  /** Only the tests below run this class. */
+  /** Failing tests, which are run only by the tests below. */
   static class Faulty {
     static final RaftTestKit KIT =
         RaftTestKit.of(Bits::new).commands(random -> new byte[] {(byte) random.nextInt(64)});
@@ -139,7 +139,7 @@ class ShrunkFaultsTest {
   }
 
   @Test
-  void many_requests_do_not_push_the_role_changes_out_of_the_report() {
+  void the_failure_report_shows_the_role_changes_even_after_many_requests() {
     String report = report("sends_many_requests");
     assertThat(report).contains("becomes candidate");
     assertThat(report.lines().filter(line -> line.contains("propose"))).hasSize(6);
@@ -147,7 +147,7 @@ class ShrunkFaultsTest {
 
   @ParameterizedTest
   @CsvSource({"2, cut off", "6, cut one way"})
-  void a_long_outage_is_counted_under_the_same_name_as_a_short_fault_of_its_kind(
+  void the_fault_statistics_use_one_name_for_long_and_short_faults_of_the_same_kind(
       long seed, String kind) {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> {}).processes(2).seed(seed).start()) {
@@ -199,7 +199,7 @@ class ShrunkFaultsTest {
   }
 
   @Test
-  void a_violation_ends_the_run_while_a_handler_is_paused() {
+  void a_violated_invariant_ends_the_run_even_while_a_process_is_paused_inside_a_handler() {
     try (ApplicationCluster cluster = ApplicationTestKit.of(system -> {}).processes(1).start()) {
       cluster.world().schedule(1, () -> cluster.machine("a").run(() -> cluster.work(SHORT)));
       cluster.always("a is not paused", () -> !cluster.machine("a").isPaused());

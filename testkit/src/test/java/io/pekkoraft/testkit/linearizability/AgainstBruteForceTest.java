@@ -51,7 +51,10 @@ class AgainstBruteForceTest {
     assertThat(not).isGreaterThan(HISTORIES / 10);
   }
 
-  /** Asserts that the report covers the shortest prefix that is not linearizable. */
+  /**
+   * Asserts that the {@link ViolationReport} covers the shortest prefix of the history that is not
+   * linearizable.
+   */
   private void assertShortest(
       int seed, List<ClientOperation<KeyValueRequest, KeyValueReply>> history) {
     for (Object key : history.stream().map(one -> one.input().key()).distinct().toList()) {

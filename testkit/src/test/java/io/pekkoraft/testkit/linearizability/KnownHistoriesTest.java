@@ -175,7 +175,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void a_double_application_is_noticed() {
+  void a_write_that_is_applied_twice_is_noticed() {
     bad(completed(1, 2, "c1", new Append("x", "a"), DONE), get(3, 4, "c1", "aa"));
   }
 

@@ -31,13 +31,13 @@ class LongHistoriesTest {
   }
 
   @Test
-  void a_long_history_of_many_keys_is_decided_fast() {
+  void a_long_history_of_many_keys_is_checked_quickly() {
     Shape shape = new Shape(16, 200_000, 200, 0, 1);
     timed("200 keys, 1 % of outcomes unknown", new RandomHistories(1).linearizable(shape)).orFail();
   }
 
   @Test
-  void a_long_history_of_one_key_is_decided_without_deep_recursion() {
+  void a_long_history_of_one_key_is_checked_without_deep_recursion() {
     timed(
             "one key, 8 clients at once",
             new RandomHistories(2).linearizable(new Shape(8, 60_000, 1, 0, 0)))

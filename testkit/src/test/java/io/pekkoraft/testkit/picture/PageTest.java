@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@link Recording} and the HTML page that is generated from it. */
+/** Tests the {@link Recording} of a simulated run, and the HTML page that is generated from it. */
 class PageTest {
   private static final Kind PING = new Kind("Ping", "ping {n}", "other", false, List.of("n"));
 

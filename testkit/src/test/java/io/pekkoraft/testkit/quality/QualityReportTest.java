@@ -20,7 +20,8 @@ class QualityReportTest {
   }
 
   @Test
-  void figures_of_both_columns_appear_in_one_table() throws IOException {
+  void figures_of_the_verify_run_and_the_soak_run_appear_as_two_columns_of_one_table()
+      throws IOException {
     figures("verify", "Swarm", "seeds = 1,500", "violations = 0");
     figures("soak", "Swarm", "seeds = 50,000");
     String report = QualityReport.make(project, List.of("processors=2"));

@@ -96,8 +96,8 @@ class LargeMessagesTest {
   }
 
   /**
-   * The last case uses the settings that a user of an older version needed, because older versions
-   * did not split large messages.
+   * Older versions did not split large messages, so their users needed the settings of the last
+   * case. Those settings must still work.
    */
   @ParameterizedTest
   @ValueSource(

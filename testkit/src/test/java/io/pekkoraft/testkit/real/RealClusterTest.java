@@ -102,7 +102,7 @@ class RealClusterTest {
   }
 
   @Test
-  void replacing_two_of_three_members_survives_a_full_restart() {
+  void after_two_of_three_members_are_replaced_the_new_membership_survives_a_full_restart() {
     RealCluster group = start("");
     NodeId leader = awaitLeader(group);
     List<Long> numbers = new ArrayList<>(propose(group, leader, 0, 100, 8));

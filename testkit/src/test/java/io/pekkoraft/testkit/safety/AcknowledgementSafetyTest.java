@@ -17,8 +17,8 @@ class AcknowledgementSafetyTest {
       new AcknowledgementSafety<>((member, invariant, what) -> reports.add(what));
 
   /**
-   * Reports one more append than {@link AcknowledgementSafety} can remember, so that it forgets the
-   * oldest one. Each append has one entry, in term 2.
+   * Tells the {@link AcknowledgementSafety} check about one more append than it can remember, so
+   * that it forgets the oldest one. Each append has one entry, in term 2.
    */
   @BeforeEach
   void offer() {
@@ -35,7 +35,7 @@ class AcknowledgementSafetyTest {
   }
 
   @Test
-  void a_reply_is_allowed_for_a_forgotten_append_but_not_for_an_unsent_one() {
+  void a_reply_is_allowed_for_a_forgotten_append_but_not_for_one_that_was_never_sent() {
     safety.requireOffered("b", LEADER, new AppendId(2, 0, 0));
     assertThat(reports).isEmpty();
     safety.requireOffered("b", LEADER, new AppendId(3, 0, 0));

@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Tests how the text of a scenario becomes commands, and how it is compared with replies. */
+/**
+ * Tests how the literals in a scenario file become commands, and how they are compared with
+ * replies.
+ */
 class LiteralTest {
   enum Size {
     SMALL,
@@ -75,7 +78,7 @@ class LiteralTest {
         "Pay(1.50, -0.25, \"00000000-0000-0000-0000-000000000001\", \"PT1S\")",
         "Batch([Plain([1, -2])], [], {})"
       })
-  void the_trace_shows_a_value_as_it_is_written(String text) {
+  void the_trace_shows_a_value_in_the_notation_of_a_scenario_file(String text) {
     assertThat(ReplyLiterals.of(build(text))).hasToString(text).matches(read(text)::matches);
   }
 
@@ -96,7 +99,7 @@ class LiteralTest {
         "Batch({}, [], {}) | {} is not a value of type List",
         "Add(\"a, 1) | straight double quotes"
       })
-  void a_literal_that_does_not_fit_is_refused(String text, String why) {
+  void a_literal_that_does_not_fit_the_declared_type_is_refused(String text, String why) {
     assertThatThrownBy(() -> build(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(why);
@@ -107,7 +110,7 @@ class LiteralTest {
   }
 
   @Test
-  void a_reply_must_be_equal_except_for_the_order_of_sets_and_maps() {
+  void a_reply_must_equal_the_literal_except_for_the_order_in_sets_and_maps() {
     assertThat(matches("[2, 1]", Set.of(1, 2))).isTrue();
     assertThat(matches("{2: 1, 1: 2}", Map.of(1, 2.0, 2, 1.0))).isTrue();
     assertThat(matches("Done", Done.getInstance())).isTrue();

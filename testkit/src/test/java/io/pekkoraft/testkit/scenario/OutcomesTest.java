@@ -21,7 +21,7 @@ class OutcomesTest {
           new Outcome.TimedOut(Duration.ofMillis(1)));
 
   @Test
-  void every_outcome_has_a_keyword() {
+  void every_outcome_has_a_keyword_in_the_scenario_language() {
     assertThat(ONE_OF_EACH).hasSameSizeAs(Outcome.class.getPermittedSubclasses());
     assertThat(ONE_OF_EACH)
         .allSatisfy(

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The file {@code catalogue.txt} lists cases that should be tested. Each case must be covered by a
- * scenario or a test, or the catalogue must give a reason why it is not. This test also writes an
+ * scenario or a test, or the catalogue must say why it is not covered. This test also writes an
  * overview to {@code target/scenarios.md}.
  */
 class ScenarioCatalogueTest {

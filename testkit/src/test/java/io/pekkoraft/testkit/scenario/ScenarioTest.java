@@ -131,7 +131,7 @@ class ScenarioTest {
   }
 
   @Test
-  void messages_are_duplicated_until_the_rule_ends() {
+  void messages_are_duplicated_until_a_later_step_ends_the_duplication() {
     ScenarioResult result =
         play(
             "formed",
@@ -147,7 +147,7 @@ class ScenarioTest {
   }
 
   @Test
-  void messages_are_reordered_until_the_rule_ends() {
+  void messages_are_reordered_until_a_later_step_ends_the_reordering() {
     ScenarioResult result =
         play(
             "formed",
@@ -207,13 +207,14 @@ class ScenarioTest {
   }
 
   @Test
-  void the_same_scenario_has_the_same_trace() {
+  void two_runs_of_the_same_scenario_give_the_same_trace() {
     String[] lines = {"show everything", "formed", "crash a", "await b is leader", "status"};
     assertThat(play(lines).text()).isEqualTo(play(lines).text()).contains("> b  leader  term 2");
   }
 
   @Test
-  void a_changed_trace_fails_and_can_be_rewritten(@TempDir Path folder) throws IOException {
+  void a_trace_that_differs_from_the_file_fails_the_scenario_and_can_be_regenerated(
+      @TempDir Path folder) throws IOException {
     Path file = folder.resolve("x.scenario");
     Files.writeString(file, "formed\ncrash a\nawait b is leader\n> 1 ms  b  leads\n");
     String before = System.getProperty(ScenarioRunner.PROPERTY, "");

@@ -22,8 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the members in a scenario support all features of the simulator, such as effects and
- * letting an idle group sleep.
+ * Checks that the members in a scenario support all features of the simulator. For example, they
+ * carry out effects, and an idle group can sleep.
  */
 class ScriptedPortsTest {
   private final Stage stage = new Stage(3, Cluster.SETTINGS, 0, "ScriptedPortsTest");
