@@ -193,10 +193,7 @@ class MessageChecksTest {
     node.from(C, new VoteRequest(8, new LogPosition(9, 9), 0));
     assertThat(node.lastTo(C, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
 
-    node.from(
-        B,
-        new VoteRequest(
-            8, new LogPosition(9, 9), 0)); // stickiness does not apply to b, the last leader
+    node.from(B, new VoteRequest(8, new LogPosition(9, 9), 0)); // b, the last leader, is exempt
     node.persistAll();
     assertThat(node.lastTo(B, VoteReply.class)).isEqualTo(new VoteReply(8, VoteVerdict.GRANT));
   }

@@ -21,8 +21,7 @@ class ApplyRuleTest {
   }
 
   @Test
-  void
-      a_skipped_command_waits_while_its_skip_entry_is_blocked_by_a_command_with_an_uncommitted_skip() {
+  void a_skipped_command_waits_while_its_skip_entry_lies_behind_another_waiting_command() {
     List<LogEntry> skips = List.of(skip(4, 2), skip(5, 3));
     assertThat(ApplyRule.decide(skips, 0, 4, 0, 0).through()).isEqualTo(1);
   }

@@ -20,8 +20,7 @@ class ConfigurationsTest {
   }
 
   @Test
-  void
-      a_configuration_from_a_snapshot_gets_the_snapshots_position_even_if_the_log_has_an_equal_one() {
+  void a_configuration_gets_the_position_of_its_snapshot_even_if_the_log_has_an_equal_one() {
     Configurations configurations = new Configurations(THREE);
     configurations.appended(List.of(entry(7, FOUR))); // this entry may never have been committed
 

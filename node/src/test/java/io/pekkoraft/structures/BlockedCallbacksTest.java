@@ -101,8 +101,7 @@ class BlockedCallbacksTest {
   }
 
   @Test
-  void
-      a_callback_that_blocks_when_a_lock_is_lost_delays_neither_other_callbacks_nor_session_close() {
+  void a_blocking_callback_for_a_lost_lock_delays_neither_other_callbacks_nor_the_sessions_end() {
     Group group = new Group();
     RaftStructures structures = RaftStructures.of(kit.system(), group, Duration.ofMinutes(10));
     RaftHolding first = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();

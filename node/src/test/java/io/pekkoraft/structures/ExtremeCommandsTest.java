@@ -58,8 +58,7 @@ class ExtremeCommandsTest {
   }
 
   @Test
-  void
-      a_failed_update_returns_the_keys_value_only_if_it_has_one_condition_and_is_sent_in_a_session() {
+  void a_failed_update_returns_the_current_value_only_if_it_has_one_condition_and_a_session() {
     Log log = withLargeKey(2);
     assertThat(log.apply(7, Layout.command(failsOn("large", 100))).length).isLessThan(2_000);
     assertThat(log.apply(0, Layout.command(failsOn("large", 1))).length).isLessThan(100);

@@ -27,8 +27,7 @@ class MapUpdateTest {
   }
 
   @Test
-  void
-      applying_a_full_list_of_entries_to_a_copy_never_temporarily_removes_a_key_that_still_exists() {
+  void refilling_a_copy_of_a_map_never_temporarily_removes_a_key_that_still_exists() {
     ObservedCopy copy = new ObservedCopy();
     copy.putAll(Map.of("stays", "old", "gone", "old"));
     List<RaftEntry<String>> listed = List.of(new RaftEntry<>("stays", "new", 7));

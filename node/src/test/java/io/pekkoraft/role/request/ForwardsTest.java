@@ -220,8 +220,7 @@ class ForwardsTest {
   }
 
   @Test
-  void
-      a_request_is_indeterminate_if_the_leader_sent_its_entry_without_knowing_the_followers_boot_id() {
+  void a_request_is_indeterminate_if_the_leader_did_not_know_the_boot_id_of_its_sender() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
     Header known = node.headerFrom(B);
