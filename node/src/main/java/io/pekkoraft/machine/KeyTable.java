@@ -255,10 +255,7 @@ final class KeyTable {
     fields.putLong(field(row, COMMAND_HASH));
     fields.putLong(0); // the time to live, unused because keys are never renewed
     fields.putLong(field(row, END));
-    fields
-        .putLong(1)
-        .putInt(1)
-        .putLong(1); // first unacknowledged number, answer count, command number
+    fields.putLong(1).putInt(1).putLong(1); // unacknowledged from 1; one answer, to command 1
     fields.putLong(Math.abs(index));
     fields.putInt(index < 0 ? -1 : row.length - resultAt);
     out.write(fields.array());
