@@ -101,7 +101,8 @@ final class HeaderLayout {
     }
     Header header = readFields(input);
     if (input.position() > to) {
-      throw new MalformedBytesException("a header has more than its " + length + " bytes");
+      throw new MalformedBytesException(
+          "the fields of a header exceed its declared length of " + length + " bytes");
     }
     input.setPosition(to);
     read[slot] = new Cached(Arrays.copyOfRange(buffer, from, to), header);

@@ -113,7 +113,7 @@ final class SnapshotPace {
       waitedUntilNanos = now + waitNanos;
       try {
         if (stopped.await(waitNanos, TimeUnit.NANOSECONDS)) {
-          throw new IOException("the member stops");
+          throw new IOException("the member is stopping");
         }
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();

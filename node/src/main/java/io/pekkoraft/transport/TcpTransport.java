@@ -339,7 +339,7 @@ public final class TcpTransport {
       }
     } catch (MalformedBytesException malformed) {
       surroundings.dropped(Transport.Drop.MALFORMED);
-      LOG.warn("a message of {} is dropped: {}", process, malformed.getMessage());
+      LOG.warn("a message from {} is dropped: {}", process, malformed.getMessage());
     }
   }
 

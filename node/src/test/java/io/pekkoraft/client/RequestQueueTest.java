@@ -185,7 +185,7 @@ class RequestQueueTest {
     now.incrementAndGet();
     queue.expire();
     assertThat(outcome(answer)).isEqualTo(new Outcome.TimedOut(SECOND));
-    assertThat(queue.draw()).as("nobody waits for it any more").isEmpty();
+    assertThat(queue.draw()).as("the expired request has left the queue").isEmpty();
   }
 
   @Test
@@ -229,7 +229,7 @@ class RequestQueueTest {
     assertThat(queue.submit(COMMAND, SECOND).toCompletableFuture()).isNotCompleted();
     assertThat(queue.submit(COMMAND, SECOND).toCompletableFuture()).isNotCompleted();
     assertThat(outcome(queue.submit(COMMAND, SECOND)))
-        .as("a credit comes back once")
+        .as("the answered request freed only one place in the queue")
         .isInstanceOf(Outcome.Overloaded.class);
   }
 

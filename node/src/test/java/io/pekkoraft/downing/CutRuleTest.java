@@ -32,7 +32,7 @@ class CutRuleTest {
   }
 
   @Test
-  void the_rule_expels_as_few_nodes_as_an_exhaustive_search() {
+  void the_rule_expels_no_more_nodes_than_an_exhaustive_search_does() {
     SplittableRandom random = new SplittableRandom(1);
     for (int round = 0; round < 200; round++) {
       List<Link> broken =

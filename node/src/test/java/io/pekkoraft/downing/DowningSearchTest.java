@@ -73,12 +73,12 @@ class DowningSearchTest {
   }
 
   @Test
-  void a_freeze() {
+  void the_invariants_hold_when_a_node_freezes() {
     searchNew(Kind.FREEZE, MILLIS);
   }
 
   @Test
-  void a_cut_from_all_others() {
+  void the_invariants_hold_when_a_node_is_cut_off_from_all_others() {
     searchNew(Kind.CUT, MILLIS);
   }
 
@@ -88,12 +88,12 @@ class DowningSearchTest {
   }
 
   @Test
-  void a_cut_between_two_nodes() {
+  void the_invariants_hold_when_the_link_between_two_nodes_breaks() {
     searchNew(Kind.LINK, 22_000, 60_000);
   }
 
   @Test
-  void a_crash_and_a_restart() {
+  void the_invariants_hold_when_a_node_crashes_and_restarts() {
     search(Set.of(), Kind.CRASH, List.of(true), 6000);
     searchNew(Kind.CRASH, 1000, 80_000);
   }
@@ -108,13 +108,13 @@ class DowningSearchTest {
   }
 
   @Test
-  void false_evidence_of_a_crash() {
+  void the_invariants_hold_when_a_running_node_appears_to_have_crashed() {
     search(Set.of(), Kind.FREEZE, List.of(true), 1000, 1900, 6000);
     search(Set.of(), Kind.CUT, List.of(true), 1000, 1900, 6000);
   }
 
   @Test
-  void every_mix_of_old_and_new_releases() {
+  void the_invariants_hold_in_every_mix_of_old_and_new_releases() {
     for (int bits = 1; bits < 16; bits++) {
       int chosen = bits;
       Set<Integer> older =

@@ -26,9 +26,13 @@ class LeavingTest {
 
   private void assertThatSingletonsStartBetween(int earliestMillis, int latestMillis) {
     world.elapse(earliestMillis);
-    assertThat(a.agent.mayStart(world.now)).as("too early").isFalse();
+    assertThat(a.agent.mayStart(world.now))
+        .as("singletons may start before the shortest wait is over")
+        .isFalse();
     world.elapse(latestMillis - earliestMillis);
-    assertThat(a.agent.mayStart(world.now)).as("in time").isTrue();
+    assertThat(a.agent.mayStart(world.now))
+        .as("singletons may start after the longest wait")
+        .isTrue();
   }
 
   @Test

@@ -106,7 +106,7 @@ class SnapshotPaceTest extends LoneMember {
     var unused = group.snapshot(Duration.ofHours(1));
     await(() -> machine.ended.isDone() || isThrottled(machine.writer.join()));
     stop();
-    assertThat(machine.ended).isCompletedWithValue("the member stops");
+    assertThat(machine.ended).isCompletedWithValue("the member is stopping");
   }
 
   @Test

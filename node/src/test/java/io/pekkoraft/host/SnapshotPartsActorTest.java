@@ -130,9 +130,7 @@ class SnapshotPartsActorTest {
         .hasMessageContainingAll(
             directory.toString(), (1L << 62) + " more are needed", "Free some");
     parts.run(new SnapshotPartsActor.Store(huge, PART, new Bytes(new byte[PART])));
-    assertThat(node.hasMessages())
-        .as("an answer before the delay after the refusal is over")
-        .isFalse();
+    assertThat(node.hasMessages()).as("whether the actor has answered during its pause").isFalse();
 
     parts.run((SnapshotPartsActor.Command) ((Effect.Scheduled<?>) parts.getEffect()).message());
     assertThat(node.getAllReceived())

@@ -176,9 +176,13 @@ public final class Determinism {
       protocolSnapshots.add(written(protocolState(one)));
       states.add(state);
       byte[] second = apply(other, i);
-      assertSame(i, "the result of a second instance, in turns with the first", kept, second);
       assertSame(
-          i, "the state of a second instance, in turns with the first", state, state(other, i));
+          i, "the result of a second instance, which takes turns with the first,", kept, second);
+      assertSame(
+          i,
+          "the state of a second instance, which takes turns with the first,",
+          state,
+          state(other, i));
       assertSame(i, "the result, looked at after another command", kept, first);
     }
   }
@@ -227,7 +231,7 @@ public final class Determinism {
     watch(
         at,
         "restore",
-        "of " + which + ", given the snapshot after ",
+        "in " + which + ", given the snapshot after ",
         () -> {
           machine.restore(in);
           return in;
@@ -273,7 +277,7 @@ public final class Determinism {
     watch(
         at,
         "writeTo",
-        "of what was captured after ",
+        "for the state that was captured after ",
         () -> {
           try (captured) {
             captured.writeTo(out);

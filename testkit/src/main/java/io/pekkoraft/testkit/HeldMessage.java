@@ -55,7 +55,7 @@ public final class HeldMessage<M extends PeerMessage> {
    */
   public void release() {
     if (simulation.network().release(this::isThis, 1) == 0) {
-      throw new IllegalStateException("the message was released or discarded before: " + this);
+      throw new IllegalStateException("the message was already released or discarded: " + this);
     }
     step("release");
     simulation.elapse(Duration.ZERO);
@@ -79,7 +79,7 @@ public final class HeldMessage<M extends PeerMessage> {
    */
   public void discard() {
     if (!simulation.network().held().removeIf(this::isThis)) {
-      throw new IllegalStateException("the message was released or discarded before: " + this);
+      throw new IllegalStateException("the message was already released or discarded: " + this);
     }
     step("lose");
     simulation.tell(listener -> listener.lost(envelope));

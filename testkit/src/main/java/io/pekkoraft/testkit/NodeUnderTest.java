@@ -120,7 +120,7 @@ public final class NodeUnderTest {
    */
   public NodeUnderTest recover() {
     if (runtime != null) {
-      throw new IllegalStateException("member a runs already");
+      throw new IllegalStateException("member 'a' is already running");
     }
     bootId++;
     Subsystems fresh =
@@ -151,7 +151,7 @@ public final class NodeUnderTest {
   private Subsystems running() {
     Subsystems present = runtime;
     if (present == null) {
-      throw new IllegalStateException("member a does not run: recover() starts it");
+      throw new IllegalStateException("member 'a' does not run: recover() starts it");
     }
     return present;
   }
@@ -248,7 +248,8 @@ public final class NodeUnderTest {
    */
   public void fire(Timeout timer) {
     if (!ports.timers().containsKey(timer)) {
-      throw new IllegalStateException(timer + " is not armed; armed are " + ports.timers());
+      throw new IllegalStateException(
+          timer + " is not armed; the armed timers are " + ports.timers());
     }
     ports.cancel(timer);
     deliver(timer);

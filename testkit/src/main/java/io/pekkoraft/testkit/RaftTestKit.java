@@ -235,7 +235,8 @@ public final class RaftTestKit {
    */
   public RaftTestKit drift(double fraction) {
     if (!(fraction >= 0 && fraction < 0.5)) {
-      throw new IllegalArgumentException("a drift is at least 0 and below 0.5, not " + fraction);
+      throw new IllegalArgumentException(
+          "a drift must be at least 0 and below 0.5, not " + fraction);
     }
     RaftTestKit copy = copy();
     copy.drift = fraction;

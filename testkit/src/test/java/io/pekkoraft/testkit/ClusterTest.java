@@ -72,7 +72,7 @@ class ClusterTest {
     last.release();
     assertThat(last.isHeld()).isFalse();
     assertThat(appends.messages()).hasSize(held.size() - 1);
-    assertThatThrownBy(last::release).hasMessageContaining("released or discarded before");
+    assertThatThrownBy(last::release).hasMessageContaining("already released or discarded");
     held.get(0).discard();
     appends.end();
     appends.releaseAll();

@@ -173,7 +173,7 @@ class CoordinationScenarioTest {
     millis.sort(null);
     System.out.printf(
         "the instance's machine crashes, %s: back after %d ms (median), %d ms (longest of %d)%n",
-        leads ? "which leads the group as well" : "and it is not the leader",
+        leads ? "which leads the group as well" : "which does not lead the group",
         millis.get(millis.size() / 2),
         millis.get(millis.size() - 1),
         millis.size());

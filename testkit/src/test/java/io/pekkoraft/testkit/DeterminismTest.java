@@ -341,7 +341,7 @@ class DeterminismTest {
                 throw new IOException("no room");
               }
             },
-        "restore threw of a new instance, given the snapshot after command 1 of 2, "
+        "restore threw in a new instance, given the snapshot after command 1 of 2, "
             + "\"item 0\" (6 B): java.io.IOException: no room");
   }
 

@@ -66,7 +66,7 @@ class EverySlownessTest {
    * two survivors, their flush times, and whether one of them lacks an entry.
    */
   @Test
-  void two_members_replace_their_leader() {
+  void two_surviving_members_elect_a_new_leader_and_keep_it() {
     for (int[] speeds : combinations(4)) {
       for (boolean lags : List.of(false, true)) {
         Run run = new Run(3, speeds);
@@ -127,7 +127,7 @@ class EverySlownessTest {
    * start of the group until its first leader commits.
    */
   @Test
-  void an_outage_alone_never_lengthens_a_round() {
+  void an_outage_alone_never_lengthens_an_election_round() {
     for (int seed = 0; seed < 10; seed++) {
       boolean wasLed = false;
       for (int events = 0; !wasLed; events++) {
@@ -162,7 +162,7 @@ class EverySlownessTest {
   }
 
   @Test
-  void a_round_is_at_most_eight_times_as_long_as_usual() {
+  void an_election_round_is_at_most_eight_times_as_long_as_usual() {
     Run run = new Run(3, new int[0]);
     run.slowAll(10, 0);
     run.simulation.elapse(TIMEOUT.multipliedBy(ELECTION_LIMIT));

@@ -27,7 +27,8 @@ class FollowerCommitSearchTest {
 
   @ParameterizedTest
   @EnumSource
-  void in_every_group_and_order_no_write_is_lost_and_no_read_is_stale(Group group) {
+  void no_write_is_lost_and_no_read_is_stale_in_any_kind_of_group_and_any_order_of_steps(
+      Group group) {
     search(group, Event.NONE, List.of());
 
     assertThat(firstAtFollower > 0).isEqualTo(group.commitsAtFollower);

@@ -54,7 +54,8 @@ class ForwardedOnceTest {
       state.release();
     } while (snapshot == null || part.offset() + part.bytes().length() < snapshot.length());
     log.release();
-    cluster.await("it goes on", TIMEOUT, () -> cluster.status(member).stopped() == null);
+    cluster.await(
+        "the follower applies again", TIMEOUT, () -> cluster.status(member).stopped() == null);
 
     cluster.crash(leader);
     answer.discardAll();

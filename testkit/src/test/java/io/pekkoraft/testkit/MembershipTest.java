@@ -70,7 +70,7 @@ class MembershipTest {
     cluster.start("d");
     MembersOperation change = learn(leader, learner);
     cluster.await(
-        "it is a member again",
+        "the learner is a member again",
         Cluster.ELECTION_LIMIT,
         () -> {
           assertThat(cluster.configuration().onlyLearns(learner.id())).isTrue();

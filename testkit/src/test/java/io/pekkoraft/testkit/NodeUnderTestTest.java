@@ -92,7 +92,7 @@ class NodeUnderTestTest {
     node.recover();
     assertThat(node.timers()).containsOnlyKeys(Timeout.ELECTION);
     assertThatThrownBy(() -> node.fire(Timeout.HEARTBEAT))
-        .hasMessageContaining("HEARTBEAT is not armed; armed are {ELECTION=");
+        .hasMessageContaining("HEARTBEAT is not armed; the armed timers are {ELECTION=");
     timeOut();
     assertThat(node.role()).isEqualTo(Role.PRE_CANDIDATE);
     assertThat(node.writing()).isNull();
@@ -152,10 +152,10 @@ class NodeUnderTestTest {
   @Test
   void the_member_recovers_from_a_prepared_disk() {
     node.put(new LogBatch(new HardState(5, null), null, 0, List.of()));
-    assertThatThrownBy(node::state).hasMessageContaining("a does not run");
+    assertThatThrownBy(node::state).hasMessageContaining("'a' does not run");
     node.recover();
     assertThat(node.term()).isEqualTo(5);
-    assertThatThrownBy(node::recover).hasMessageContaining("runs already");
+    assertThatThrownBy(node::recover).hasMessageContaining("is already running");
   }
 
   @Test

@@ -57,7 +57,7 @@ final class Member implements AutoCloseable {
                     """
                     include classpath("pekko-raft-application.conf")
                     pekko.actor.provider = cluster
-                    pekko.logger-startup-timeout = 60 s  # a busy machine is slow, not wrong
+                    pekko.logger-startup-timeout = 60 s  # the logger starts slowly on a busy machine
                     pekko.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
                     pekko-raft.node { id = n%d, data-dir = "%s", members = [%s] }
                     """

@@ -107,7 +107,8 @@ final class GroupMeters implements NodeObserver {
             .register(registry);
     this.limits =
         MultiGauge.builder(PREFIX + "queue.limit")
-            .description("How much may be in use; requests beyond it are refused")
+            .description(
+                "The limit of a queue, a table or the store; requests beyond it are refused")
             .tags(tags)
             .register(registry);
     // Register the counters at zero, so that rate queries also see the first event.
@@ -142,9 +143,9 @@ final class GroupMeters implements NodeObserver {
     gauge("term", "The member's term", RaftStatus::term);
     gauge("index.committed", "The last entry known to be committed", RaftStatus::commitIndex);
     gauge("index.applied", "The last entry applied", RaftStatus::appliedIndex);
-    gauge("index.durable", "The last entry on its disk", RaftStatus::durableIndex);
-    gauge("index.last", "The last entry of its log", RaftStatus::lastIndex);
-    gauge("index.snapshot", "The last entry of its snapshot", RaftStatus::snapshotIndex);
+    gauge("index.durable", "The last entry on the member's disk", RaftStatus::durableIndex);
+    gauge("index.last", "The last entry of the member's log", RaftStatus::lastIndex);
+    gauge("index.snapshot", "The last entry of the member's snapshot", RaftStatus::snapshotIndex);
   }
 
   private Timer timer(String stage) {
@@ -271,11 +272,13 @@ final class GroupMeters implements NodeObserver {
   }
 
   private Counter roleChanges(RaftStatus.Role from, RaftStatus.Role to) {
-    return counter("role.changes", "Changes of its role", "from", lower(from), "to", lower(to));
+    return counter(
+        "role.changes", "Changes of the member's role", "from", lower(from), "to", lower(to));
   }
 
   private Counter elections(Election reason) {
-    return counter("elections", "Elections that it has stood for", "reason", lower(reason));
+    return counter(
+        "elections", "Elections in which the member was a candidate", "reason", lower(reason));
   }
 
   private Counter failures(Class<?> outcome) {
@@ -319,7 +322,7 @@ final class GroupMeters implements NodeObserver {
   public void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {
     counter(
             "votes",
-            "Votes that it was asked for",
+            "Vote requests that the member has received",
             "kind",
             preVote ? "pre-vote" : "vote",
             "verdict",

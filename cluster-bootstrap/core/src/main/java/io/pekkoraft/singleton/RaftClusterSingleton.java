@@ -110,7 +110,7 @@ public final class RaftClusterSingleton extends ClusterSingleton {
       throw new IllegalArgumentException(
           "singleton '"
               + name
-              + "' is asked for in the data center '"
+              + "' is requested in the data center '"
               + dataCenter.get()
               + "', but this node is in '"
               + own

@@ -237,7 +237,10 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       if (!stopped) {
         getContext()
             .getLog()
-            .info("Singleton '{}' with token {} is handed over: stopping", singleton.name(), token);
+            .info(
+                "Singleton '{}' with token {} is being handed over: stopping",
+                singleton.name(),
+                token);
         queue.sendStop(InstanceActor.stopMessage(singleton));
         timers.startTimerWithFixedDelay(Command.STILL_STOPPING, WARN_AFTER);
       }

@@ -461,7 +461,10 @@ class GroupLifecycleTest {
       machine.disk().losePowerAfter(calls);
       CompletableFuture<Done> deleted =
           on("a", raft -> raft.delete(GROUP, SOON)).toCompletableFuture();
-      group.cluster.await("the end", SOON, () -> deleted.isDone() || !machine.isRunning());
+      group.cluster.await(
+          "the deletion ends or the power fails",
+          SOON,
+          () -> deleted.isDone() || !machine.isRunning());
       boolean wasCut = !machine.isRunning();
       machine.disk().heal();
       group.restart("a");

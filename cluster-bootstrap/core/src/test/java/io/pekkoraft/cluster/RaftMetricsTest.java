@@ -72,7 +72,7 @@ class RaftMetricsTest {
       RaftMetrics.bind(system, registry);
       assertThat(registry.find("pekko.raft.alarms").tag("group", "coordination").counters())
           .hasSize(1);
-      Systems.await("the meter says that it leads", () -> sum(registry, "leads") == 1);
+      Systems.await("the meter shows that the member leads", () -> sum(registry, "leads") == 1);
     }
   }
 

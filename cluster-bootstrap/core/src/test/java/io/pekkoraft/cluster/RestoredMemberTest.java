@@ -35,7 +35,8 @@ public class RestoredMemberTest {
       RaftMember b = start(systems, "b", new CompletableFuture<>());
       RaftMember c = start(systems, "c", new CompletableFuture<>());
       Systems.count(a, "before");
-      Systems.await("one leads", () -> Stream.of(a, b, c).anyMatch(m -> m.leadership() != null));
+      Systems.await(
+          "one member leads", () -> Stream.of(a, b, c).anyMatch(m -> m.leadership() != null));
       String follower = b.leadership() == null ? "b" : "c";
       systems.shutDown(follower);
       Path backup = temp.resolve("backup");

@@ -77,7 +77,7 @@ class RollingRestartTest {
 
       systems.shutDown(first);
 
-      Systems.await("another one leads", () -> leader(others) != null);
+      Systems.await("another member leads", () -> leader(others) != null);
       assertThat(leader(others)).matches(Leadership::byTransfer, "elected by a transfer");
     }
   }

@@ -60,7 +60,7 @@ class StopWhileStartingTest {
                       .whenComplete((done, failure) -> stopped.complete(Done.done())));
       stopping.start();
       Systems.await(
-          "it is being stopped",
+          "the call of stop has blocked or completed",
           () -> stopped.isDone() || stopping.getState() == Thread.State.BLOCKED);
       boolean early = stopped.isDone();
       GO_ON.countDown();

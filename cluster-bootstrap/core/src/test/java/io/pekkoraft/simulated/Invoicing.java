@@ -181,7 +181,7 @@ final class Invoicing {
         .schedule(
             ASK_INTERVAL.multipliedBy(4).toNanos(),
             () -> cluster.machine(home).beginTermination(() -> {}));
-    cluster.await("a handler at work", LIMIT, () -> nextWork.isZero() && !atWork);
+    cluster.await("the slow handler has returned", LIMIT, () -> nextWork.isZero() && !atWork);
   }
 
   private void writeLate(long token) {

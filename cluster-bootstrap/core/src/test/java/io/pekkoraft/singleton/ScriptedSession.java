@@ -93,12 +93,12 @@ final class ScriptedSession implements Session {
   @Override
   public CompletionStage<Acquired> acquire(
       String name, String owner, Duration timeToLive, Duration timeout, Consumer<String> lost) {
-    throw new UnsupportedOperationException("singletons ask for no lease");
+    throw new UnsupportedOperationException("singletons never call this method");
   }
 
   @Override
   public CompletionStage<Boolean> release(String name, String owner, Duration timeout) {
-    throw new UnsupportedOperationException("singletons ask for no lease");
+    throw new UnsupportedOperationException("singletons never call this method");
   }
 
   @Override

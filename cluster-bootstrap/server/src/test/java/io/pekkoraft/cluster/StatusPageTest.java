@@ -133,7 +133,7 @@ class StatusPageTest {
     Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);
     HostReport.set(b, why -> UsageReport.addTo(why, List.of(full)));
     Systems.await(
-        "the page of a shows that b is full",
+        "the page of node a shows that node b is full",
         () -> read(address + "?groups").contains("\"headline\":\"Memory is full on b\""));
     assertThat(read(address + "?groups")).contains(full.explanation());
     Systems.await(

@@ -283,7 +283,7 @@ class RemoteToolTest {
         ServerSocket silent = new ServerSocket(0, 5, loopback)) {
       nobody.bind(new InetSocketAddress(loopback, 0)); // Reserves the port without listening.
       assertRefused(
-          "nobody can be reached at", raft("127.0.0.1:" + nobody.getLocalPort(), LIST_MEMBERS));
+          "no process can be reached at", raft("127.0.0.1:" + nobody.getLocalPort(), LIST_MEMBERS));
       assertRefused("NAME@127.0.0.1:", raft("127.0.0.1:" + silent.getLocalPort(), LIST_MEMBERS));
 
       systems.start("a", LOG_WARNINGS); // Pekko without pekko-raft

@@ -138,7 +138,7 @@ class MixedVersionsIT {
     faults.counts().forEach((kind, count) -> figures.add("faults: " + kind, count));
     figures.write();
     assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
-    assertThat(verdict.number(4)).as("linearizability verdicts unknown").isZero();
+    assertThat(verdict.number(4)).as("inconclusive linearizability checks").isZero();
     assertThat(verdict.number(8)).as("increments given up without an answer").isZero();
   }
 

@@ -19,7 +19,7 @@ public final class ClientSystem {
                 """
                 include classpath("pekko-raft-application.conf")
                 pekko.actor.provider = remote
-                pekko.logger-startup-timeout = 60 s  # a busy machine is slow, not wrong
+                pekko.logger-startup-timeout = 60 s  # the logger starts slowly on a busy machine
                 pekko.remote.artery.canonical { hostname = "%s", port = 0 }
                 """
                     .formatted(host))

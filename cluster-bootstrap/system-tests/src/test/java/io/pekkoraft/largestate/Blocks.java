@@ -93,7 +93,7 @@ class Blocks implements StateMachine {
         @Override
         public void writeTo(OutputStream out) throws IOException {
           if (Thread.currentThread().equals(applies)) {
-            throw new IOException("commands wait for the snapshot");
+            throw new IOException("the snapshot is written on the thread that applies commands");
           }
           copy(in, length, out);
         }

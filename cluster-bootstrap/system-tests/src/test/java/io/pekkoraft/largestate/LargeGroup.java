@@ -239,7 +239,7 @@ final class LargeGroup implements AutoCloseable {
       return """
       include classpath("pekko-raft-application.conf")
       pekko.actor.provider = remote
-      pekko.logger-startup-timeout = 60 s  # a busy machine is slow, not wrong
+      pekko.logger-startup-timeout = 60 s  # the logger starts slowly on a busy machine
       pekko.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
       pekko-raft.lane { port = %d, bind-port = %d }
       pekko-raft.node { id = %s, data-dir = "%s", join = %b, members = [ %s ] }

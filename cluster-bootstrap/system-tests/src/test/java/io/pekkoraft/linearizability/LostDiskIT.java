@@ -84,7 +84,7 @@ class LostDiskIT {
         members.start(0);
         Report verdict = clients.verdict();
         assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
-        assertThat(verdict.number(4)).as("verdicts unknown").isZero();
+        assertThat(verdict.number(4)).as("inconclusive linearizability checks").isZero();
       }
     }
   }
@@ -130,7 +130,7 @@ class LostDiskIT {
         members.start(0);
         Report verdict = clients.verdict();
         assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
-        assertThat(verdict.number(4)).as("verdicts unknown").isZero();
+        assertThat(verdict.number(4)).as("inconclusive linearizability checks").isZero();
       }
     }
   }
@@ -173,7 +173,7 @@ class LostDiskIT {
         clients.awaitProgress(clients.acknowledged() + MembersIT.PROGRESS);
         Report verdict = clients.verdict();
         assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
-        assertThat(verdict.number(4)).as("verdicts unknown").isZero();
+        assertThat(verdict.number(4)).as("inconclusive linearizability checks").isZero();
       }
     }
   }

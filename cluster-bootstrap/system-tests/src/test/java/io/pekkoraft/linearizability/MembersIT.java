@@ -103,7 +103,7 @@ class MembersIT {
         .add("longest time without an answer, ms, at worst", worst.toMillis())
         .write();
     assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
-    assertThat(verdict.number(4)).as("verdicts unknown").isZero();
+    assertThat(verdict.number(4)).as("inconclusive linearizability checks").isZero();
     assertThat(median).isLessThan(MEDIAN);
     assertThat(worst).isLessThan(WORST);
   }

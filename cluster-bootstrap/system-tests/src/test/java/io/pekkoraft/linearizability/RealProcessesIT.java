@@ -151,7 +151,7 @@ class RealProcessesIT {
           .isTrue();
     }
     assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
-    assertThat(verdict.number(4)).as("verdicts unknown").isZero();
+    assertThat(verdict.number(4)).as("inconclusive linearizability checks").isZero();
     assertThat(verdict.number(1)).as("operations").isGreaterThanOrEqualTo(MIN_OPERATIONS);
     assertThat(verdict.number(5)).as("local reads").isGreaterThan(SECONDS / 10);
     assertThat(faults.counts().keySet()).containsAll(faults.possible());

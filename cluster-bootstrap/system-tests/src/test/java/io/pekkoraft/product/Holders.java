@@ -48,7 +48,10 @@ final class Holders {
 
   private void lost(RaftHolding holding) {
     run.story.reached(Situation.HOLDING_LOST);
-    run.require(!holding.isHeld(), Invariant.TRUE_ANSWERS, () -> name + " is lost and held");
+    run.require(
+        !holding.isHeld(),
+        Invariant.TRUE_ANSWERS,
+        () -> name + " is reported as lost, but is still held");
     holders.remove(holding);
   }
 

@@ -122,7 +122,7 @@ class ProductSwarmTest {
   @Tag("extended")
   @Tag("seeds")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option
-  void many_seeds_keep_all_promises_and_combine_all_pairs_of_features() throws Exception {
+  void many_seeds_violate_no_invariant_and_cover_all_pairs_of_features() throws Exception {
     Sweep sweep = new Sweep();
     sweep.run(LongStream.range(FIRST, FIRST + SEEDS), THREADS);
     sweep.runMissingPairs(FIRST + SEEDS);

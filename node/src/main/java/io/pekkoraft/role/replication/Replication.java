@@ -256,7 +256,7 @@ public final class Replication {
 
   private void sendRuns(Progress progress) {
     if (peers.doubts(progress.follower)) {
-      return; // its replies would not be counted
+      return; // two processes may use the follower's id, so its replies would not be counted
     }
     long sendLimit = sendLimit(progress);
     while (progress.maySend(node.settings().maxInflightAppends())) {

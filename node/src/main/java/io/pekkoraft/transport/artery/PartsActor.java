@@ -79,7 +79,9 @@ public final class PartsActor extends AbstractBehavior<Object> {
     try {
       receiver.accept(process, message);
     } catch (MalformedBytesException malformed) {
-      getContext().getLog().warn("a message of {} is dropped: {}", process, malformed.getMessage());
+      getContext()
+          .getLog()
+          .warn("a message from {} is dropped: {}", process, malformed.getMessage());
     }
   }
 

@@ -75,7 +75,7 @@ class FlushNoticesTest {
   }
 
   @Test
-  void a_flush_is_announced_only_to_the_follower_whose_write_it_has_stored() {
+  void a_notice_is_sent_only_to_the_follower_that_forwarded_the_flushed_write() {
     forward(leader, B);
     forward(leader, C);
     assertThat(leader.sentOf(FlushNotice.class)).isEmpty();
@@ -155,7 +155,7 @@ class FlushNoticesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void a_read_waits_for_the_notified_follower_but_not_for_its_disk(long onDisk) {
+  void a_read_waits_for_a_reply_of_the_notified_follower_but_not_for_its_disk_write(long onDisk) {
     readWhileNoticeIsOpen();
     assertThat(readIndexes()).isEmpty();
     answerHeartbeat(B, onDisk);
@@ -172,7 +172,7 @@ class FlushNoticesTest {
   }
 
   @Test
-  void a_reply_to_a_heartbeat_from_before_the_read_proves_nothing() {
+  void a_reply_to_a_heartbeat_from_before_the_read_does_not_release_the_read() {
     leader.beat(1);
     long earlierNanos = leader.lastTo(B, Heartbeat.class).sentNanos();
     readWhileNoticeIsOpen();
@@ -182,7 +182,7 @@ class FlushNoticesTest {
   }
 
   @Test
-  void a_reply_of_another_process_proves_nothing() {
+  void a_reply_with_another_boot_id_of_the_notified_follower_does_not_release_the_read() {
     readWhileNoticeIsOpen();
     leader.restart(B, 101);
     answerHeartbeat(B, 1);
@@ -191,7 +191,7 @@ class FlushNoticesTest {
   }
 
   @Test
-  void a_reply_without_a_match_index_proves_nothing() {
+  void a_reply_without_a_match_index_does_not_release_the_read() {
     readWhileNoticeIsOpen();
     answerHeartbeat(B, 0);
 
@@ -199,7 +199,7 @@ class FlushNoticesTest {
   }
 
   @Test
-  void a_reply_whose_entries_the_leader_does_not_count_proves_nothing() {
+  void a_reply_from_a_follower_that_seems_to_have_restarted_does_not_release_the_read() {
     readWhileNoticeIsOpen();
     leader.restart(B, 99); // a late message of an earlier run looks like a restart
     leader.from(B, new OtherLife(TERM));
@@ -267,7 +267,7 @@ class FlushNoticesTest {
   }
 
   @Test
-  void a_restarted_leader_is_reminded_of_its_notice_so_that_it_detects_an_old_disk() {
+  void a_follower_reminds_a_restarted_leader_of_its_notice_so_that_a_stale_disk_is_detected() {
     RoleUnderTest follower = follower(TERM).persistAll();
     follower.from(B, new FlushNotice(TERM, 1));
     follower.restart(B, 101);

@@ -71,7 +71,7 @@ public final class DurableText {
     int end = whole.lastIndexOf(CHECKSUM);
     String content = whole.substring(0, Math.max(end, 0));
     if (end < 0 || !whole.substring(end).strip().equals(CHECKSUM + checksum(content))) {
-      throw new IllegalArgumentException("its checksum does not fit");
+      throw new IllegalArgumentException("its checksum does not match");
     }
     return content;
   }

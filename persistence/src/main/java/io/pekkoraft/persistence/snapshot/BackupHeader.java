@@ -136,7 +136,7 @@ public record BackupHeader(
     String format = lines.get(0).substring(HEAD.length());
     if (!format.equals(FORMAT) && !format.equals(FORMAT_WITH_LIST)) {
       throw new SnapshotDamagedException(
-          "%s has format %s, and this version reads up to format %s: use a newer one"
+          "%s has format %s, and this version reads up to format %s: use a newer version of pekko-raft"
               .formatted(name, format, FORMAT_WITH_LIST));
     }
     try {

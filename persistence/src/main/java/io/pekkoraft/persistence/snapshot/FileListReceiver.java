@@ -177,7 +177,7 @@ public final class FileListReceiver implements Closeable {
           return true;
         }
       } catch (IOException e) {
-        LOG.debug("{} cannot be reused; its store may have deleted it", candidate, e);
+        LOG.debug("{} cannot be reused; the state machine may have deleted it", candidate, e);
       }
     }
     return false;

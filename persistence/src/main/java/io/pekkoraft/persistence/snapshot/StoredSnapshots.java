@@ -127,7 +127,11 @@ final class StoredSnapshots implements AutoCloseable {
           && snapshot.sequenceNr() == name.sequenceNr()) {
         return snapshot;
       }
-      defect = "it belongs to [" + snapshot.persistenceId() + "], " + snapshot.sequenceNr();
+      defect =
+          "it belongs to ["
+              + snapshot.persistenceId()
+              + "], sequence number "
+              + snapshot.sequenceNr();
     } catch (StoredObjectFile.Defect found) {
       if (found.isNewer()) {
         throw new UnsupportedSnapshotVersionException(

@@ -108,7 +108,8 @@ class BackupFileTest {
     Path later = file(text.getBytes(UTF_8));
     assertThatThrownBy(() -> BackupFile.verify(later))
         .hasMessageEndingWith(
-            "has format 3, and this version reads up to format 2: use a newer one");
+            "has format 3, and this version reads up to format 2: use a newer version of"
+                + " pekko-raft");
   }
 
   /**

@@ -256,7 +256,7 @@ class FileListTest {
   }
 
   @Test
-  void a_published_list_has_all_its_files_after_any_power_loss() throws IOException {
+  void a_completed_snapshot_has_all_its_files_after_any_power_loss() throws IOException {
     Path[] files = {file("x", 700), file("y", 900)};
     SnapshotFile snapshot = snapshot(1, files);
     byte[] range = source.readPart(snapshot.name(), 0, PART);

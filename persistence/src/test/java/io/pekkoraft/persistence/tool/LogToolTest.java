@@ -312,7 +312,7 @@ class LogToolTest {
     Files.write(identity, bytes);
     Result damaged = run("verify", data.toString());
     assertThat(damaged.code()).isEqualTo(LogTool.DAMAGED);
-    assertThat(damaged.err()).contains(identity + "] is damaged: its checksum does not fit");
+    assertThat(damaged.err()).contains(identity + "] is damaged: its checksum does not match");
   }
 
   @Test

@@ -105,7 +105,10 @@ public final class Simulator {
   public SimulatedMember join(boolean witness) {
     int index = nodes.size();
     String name = String.valueOf((char) ('a' + index));
-    if (index >= network.room() || network.copies().isAny()) {
+    if (network.copies().isAny()) {
+      throw new IllegalStateException("no further member can join after a member has been copied");
+    }
+    if (index >= network.room()) {
       throw new IllegalStateException(
           "no further member can join, because the simulation has no free machine for " + name);
     }

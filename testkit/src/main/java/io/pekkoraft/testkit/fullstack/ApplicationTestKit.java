@@ -91,7 +91,7 @@ public final class ApplicationTestKit {
    */
   public ApplicationTestKit processes(int count) {
     if (count < 1 || count > 9) {
-      throw new IllegalArgumentException("there are 1 to 9 processes, not " + count);
+      throw new IllegalArgumentException("the number of processes must be 1 to 9, not " + count);
     }
     ApplicationTestKit copy = copy();
     copy.size = count;
@@ -129,7 +129,8 @@ public final class ApplicationTestKit {
    */
   public ApplicationTestKit drift(double fraction) {
     if (!(fraction >= 0 && fraction < 0.5)) {
-      throw new IllegalArgumentException("a drift is at least 0 and below 0.5, not " + fraction);
+      throw new IllegalArgumentException(
+          "a drift must be at least 0 and below 0.5, not " + fraction);
     }
     ApplicationTestKit copy = copy();
     copy.drift = fraction;

@@ -195,7 +195,7 @@ public final class ConductChecks {
           quiet < 2 * node.roundFactor() * simulation.electionTimeoutNanos(),
           "conduct: a follower that hears no leader asks for an election",
           node,
-          () -> "it waits for " + quiet / 1_000_000 + " ms");
+          () -> "it has waited for " + quiet / 1_000_000 + " ms");
     }
   }
 

@@ -85,7 +85,7 @@ public final class ClientSafety<K> {
       violations.report(
           command,
           "I17 the answer is the result",
-          "is answered with another result than that at " + index);
+          "is answered with a result that differs from the result at " + index);
     }
   }
 

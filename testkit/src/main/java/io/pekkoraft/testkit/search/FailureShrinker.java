@@ -244,7 +244,8 @@ public final class FailureShrinker {
   private String verdict() {
     int steps = best.steps().size();
     if (steps == 0) {
-      return "The test also fails without a fault, and with messages in the order of sending";
+      return "The test also fails without a fault, and with messages delivered in the order of"
+                 + " sending";
     }
     return steps == original.steps().size()
         ? "The kit has found no step to drop"

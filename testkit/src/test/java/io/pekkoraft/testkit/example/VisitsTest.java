@@ -24,7 +24,8 @@ class VisitsTest {
     assertThat(found.index()).isEqualTo(1);
     assertThat(found)
         .hasMessageContaining("not deterministic at command 1 of 2, \"ann\"")
-        .hasMessageContaining("the state of a second instance, in turns with the first differs");
+        .hasMessageContaining(
+            "the state of a second instance, which takes turns with the first, differs");
   }
 
   @Test

@@ -98,7 +98,7 @@ class FullStackEffectsTest {
     String old = cluster.awaitLeader();
     answers.add(new CompletableFuture<>()); // the first attempt never completes
     String mail = commit(cluster, "a");
-    cluster.await("it is begun", TIMEOUT, () -> !sent.isEmpty());
+    cluster.await("the first attempt has begun", TIMEOUT, () -> !sent.isEmpty());
     cluster.elapse(Duration.ofSeconds(5));
     assertThat(sent).containsExactly(mail);
     cluster.machine(old).losePower();

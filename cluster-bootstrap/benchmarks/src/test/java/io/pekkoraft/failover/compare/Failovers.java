@@ -104,7 +104,10 @@ final class Failovers {
     return instance.orElseThrow(
         () ->
             new IllegalStateException(
-                "the nodes did not come together within " + TIMEOUT + ": see " + directory));
+                "the nodes did not settle on one instance within "
+                    + TIMEOUT
+                    + ": see "
+                    + directory));
   }
 
   private static boolean another(NodeProcess survivor, String than) {

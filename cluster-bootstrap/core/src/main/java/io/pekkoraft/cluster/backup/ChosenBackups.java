@@ -84,7 +84,7 @@ public final class ChosenBackups {
     List<String> missing = missingPartitions(groups);
     if (!missing.isEmpty() && wanted.isEmpty() && paths.stream().anyMatch(Files::isDirectory)) {
       throw OperatorException.refused(
-          "there is no whole backup of the partitions %s, whose entities would have no history. To restore without these partitions, name the files of the others"
+          "there is no whole backup of the partitions %s, whose entities would have no history. To restore without these partitions, name the files of the other groups"
               .formatted(missing));
     }
     ChosenBackups found = new ChosenBackups(groups, sets, !wanted.isEmpty());

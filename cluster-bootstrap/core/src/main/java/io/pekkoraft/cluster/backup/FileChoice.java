@@ -75,7 +75,7 @@ final class FileChoice {
       }
       if (intact.isEmpty() && FileList.isList(candidates.get(0).header().contentHash())) {
         throw OperatorException.refused(
-            "no backup of %s in %s is whole. Incremental backups need their *.files directories. To restore without this group, name the files of the others"
+            "no backup of %s in %s is whole. Incremental backups need their *.files directories. To restore without this group, name the files of the other groups"
                 .formatted(candidates.get(0).group(), directory));
       }
       intact.ifPresent(newest::add);

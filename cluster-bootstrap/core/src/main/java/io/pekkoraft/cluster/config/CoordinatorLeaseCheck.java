@@ -20,8 +20,9 @@ public final class CoordinatorLeaseCheck {
     if (config.hasPath(LEASE) && !config.getString(LEASE).isEmpty()) {
       LOG.warn(
           "Cluster Sharding's coordinator has the lease \"{}\". If it loses the lease, Pekko stops"
-              + " the shard region on its node until the process restarts. Set {} = \"\";"
-              + " otherwise it inherits pekko.cluster.singleton.use-lease. See docs/leases.md.",
+              + " the shard region on its node until the process restarts. Set {} = \"\"; if left"
+              + " unset, that setting inherits pekko.cluster.singleton.use-lease. See"
+              + " docs/leases.md.",
           config.getString(LEASE),
           LEASE);
     }

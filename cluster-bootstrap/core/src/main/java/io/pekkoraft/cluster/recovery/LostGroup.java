@@ -221,28 +221,28 @@ public final class LostGroup {
     Part newest = Collections.max(ranked, Comparator.comparing(Part::newest));
     if (newest.newest().compareTo(best.last()) > 0) {
       lines.add(
-          "  lost: entries after %d, of which %s knows; some may have been confirmed"
+          "  lost: entries after %d, which %s had received; some may have been confirmed"
               .formatted(best.last().index(), newest.id()));
     }
     lines.add(
         othersMayHaveGoneOn()
             ? "  may be lost: " + doubtful()
             : "  nothing else that was confirmed is lost: the missing members are not a majority,"
-                  + " so they cannot have confirmed more");
+                + " so they cannot have confirmed more");
     return lines;
   }
 
   private String doubtful() {
     return ranked.contains(best)
-        ? "what the others have confirmed after that, without " + best.id()
-        : "later entries, if they are intact in none of these directories";
+        ? "writes that the other members have confirmed after that, without " + best.id()
+        : "later entries, if none of these directories has them intact";
   }
 
   /** Names the survivor whose log is used, or the survivors whose logs were merged. */
   private String source() {
     return ranked.contains(best)
         ? best.id().value()
-        : "what is intact of "
+        : "the intact entries of "
             + ranked.stream()
                 .map(part -> part.id().value())
                 .distinct()

@@ -119,7 +119,7 @@ public final class Survivor implements AutoCloseable {
     Part withoutStore() {
       String why =
           "its state is in a store of its own, and another node's store is used. A store outside"
-              + " the data directory counts only if it is named first";
+              + " the data directory counts only if its node is named first";
       return needsStore() && defect == null
           ? new Part(
               owner, group, incarnation, founded, state, entries, snapshots, former, whole, why)

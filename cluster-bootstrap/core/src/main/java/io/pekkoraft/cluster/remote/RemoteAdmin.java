@@ -193,7 +193,7 @@ public final class RemoteAdmin implements Extension {
       return group(present, asked.group()).why().thenApply(RemoteAnswer.Why::new);
     }
     if (question instanceof RemoteQuestion.Change asked && present.containsKey(asked.group())) {
-      LOG.info("{}: asked for the members {}", asked.group(), asked.wanted().describe());
+      LOG.info("{}: asked to change the members to {}", asked.group(), asked.wanted().describe());
       return group(present, asked.group())
           .changeMembers(asked.expected(), asked.wanted(), asked.timeout())
           .thenApply(RemoteAnswer.Changed::new);

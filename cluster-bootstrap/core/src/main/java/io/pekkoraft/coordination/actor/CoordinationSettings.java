@@ -36,7 +36,7 @@ public record CoordinationSettings(
       throw bad(
           raft,
           GRACE,
-          "must be from 0 to below pekko-raft.election-timeout, which is "
+          "must be at least 0 and below pekko-raft.election-timeout, which is "
               + protocol.electionTimeout().toMillis()
               + " ms, because every takeover of a singleton waits this long. It is "
               + grace.toMillis()

@@ -86,8 +86,8 @@ final class GateCheck {
     if (!unused.isEmpty()) {
       LOG.warn(
           "These settings have no effect, because the log decides in place of the Split Brain"
-              + " Resolver: {}. Remove them. The times are now pekko-raft.downing.stop-after and"
-              + " heal-within.",
+              + " Resolver: {}. Remove them. The timeouts are now set by"
+              + " pekko-raft.downing.stop-after and heal-within.",
           String.join(", ", unused));
     }
     LOG.info(

@@ -72,7 +72,7 @@ class ReadmeTest {
     grant.deliverCopy();
     assertThat(cluster.role(asker)).isEqualTo(Role.FOLLOWER);
 
-    cluster.awaitRole(asker, Role.PRE_CANDIDATE, 5_000); // it must not count in a later round
+    cluster.awaitRole(asker, Role.PRE_CANDIDATE, 5_000); // the grant must not count in later rounds
     grant.release();
     assertThat(cluster.role(asker)).isEqualTo(Role.PRE_CANDIDATE);
   }

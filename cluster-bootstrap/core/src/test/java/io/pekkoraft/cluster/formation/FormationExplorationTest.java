@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FormationExplorationTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void with_join_no_group_forms_without_init_and_at_most_one_forms_with_it(int founders) {
+  void founders_with_join_form_no_group_before_init_and_at_most_one_after_it(int founders) {
     assertThat(
             find(new Rules(founders, true, Wipes.ONE_BY_ONE, false), this::hasMoreGroupsThanInits))
         .isEmpty();

@@ -86,7 +86,7 @@ class LostGroupTest {
     LostGroup behind = lost(survivor("a", members, 3), survivor(WITNESS, members, 5));
     assertThat(behind.canElect()).isFalse();
     assertThat(behind.describe())
-        .contains("  lost: entries after 3, of which w knows; some may have been confirmed");
+        .contains("  lost: entries after 3, which w had received; some may have been confirmed");
 
     assertThat(lost(survivor("a", members, 5), survivor(WITNESS, members, 5)).canElect()).isTrue();
   }
@@ -161,7 +161,8 @@ class LostGroupTest {
     Configuration three = voters("a", "b", "c");
     Configuration removal = three.jointWith(voters("a", "b"));
     assertThat(lost(survivor("a", three, 3, removal)).describe())
-        .anyMatch(line -> line.startsWith("  may be lost: what the others have confirmed"));
+        .anyMatch(
+            line -> line.startsWith("  may be lost: writes that the other members have confirmed"));
 
     // The final configuration is appended only after the joint configuration was committed.
     assertThat(lost(survivor("a", three, 3, removal, voters("a", "b"))).describe())

@@ -48,7 +48,8 @@ final class JournalMeters {
     Map<String, String> tags = Map.of("group", placementGroup);
     meters.seconds(
         "pekko.raft.journal.move.stalled",
-        "On the placement group's leader, for how long the present move has not advanced",
+        "How long the current move of a replica has made no progress. It is 0 except on the"
+            + " placement group's leader",
         tags,
         () -> (double) agent.stalled().toSeconds());
     meters.counter(

@@ -117,7 +117,7 @@ class MergedQueriesTest {
     world.store(idIn("Other", 1), "other", "x");
     cluster.elapse(Duration.ofSeconds(1));
     assertThat(logEntries() - before)
-        .as("log entries: one to open the id, and one for a write")
+        .as("log entries: one to open the persistence id, and one for a write")
         .isEqualTo(2);
 
     store(1, "event");

@@ -105,7 +105,7 @@ public final class ArteryConnection implements AutoCloseable {
       throw notFound("there is no host " + host);
     } catch (IOException | IllegalArgumentException refused) {
       throw notFound(
-          "nobody can be reached at "
+          "no process can be reached at "
               + place
               + " ("
               + refused.getMessage()

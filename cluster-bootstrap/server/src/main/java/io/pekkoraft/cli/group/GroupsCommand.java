@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
     description = {
       "Summarize the groups in one process of an application.",
       "It counts the groups and their leaders, and names the ten that need attention most.",
-      "The exit code is 1 if a member there has stopped or knows no leader."
+      "The exit code is 1 if a member in that process has stopped or knows no leader."
     },
     footer = {"  raft groups --member 10.0.0.1:2551", "  raft groups --member 10.0.0.1:2551 --all"})
 public final class GroupsCommand extends Subcommand {

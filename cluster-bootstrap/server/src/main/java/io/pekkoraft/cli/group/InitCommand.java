@@ -29,9 +29,9 @@ import picocli.CommandLine.Option;
     description = {
       "Form new groups on nodes that are configured to wait and join a group"
           + " (pekko-raft.node.join).",
-      "It lists the groups that the nodes are waiting to join, and asks for confirmation before"
-          + " it forms them. Run it by hand at the first start, and never from a script that"
-          + " runs again: after a loss of disks it would form empty groups."
+      "It lists the groups that the nodes are waiting to join, and asks for confirmation before it"
+          + " forms them. Run it by hand at the first start, and never from a script that runs"
+          + " repeatedly: if the disks were lost, it would form empty groups."
     },
     footer = {"  raft init --member 10.0.0.1:2551"})
 public final class InitCommand extends Subcommand {

@@ -271,7 +271,7 @@ public final class MemberChanges {
           .ifPresent(
               voters ->
                   console.note(
-                      "warning: %d voters remain, %s, of which %d may fail. If you meant another node than %s, add it with raft add"
+                      "warning: %d voters remain, %s, of which %d may fail. If you meant a node other than %s, add it with raft add"
                           .formatted(voters.size(), voters, (voters.size() - 1) / 2, next)));
     }
 

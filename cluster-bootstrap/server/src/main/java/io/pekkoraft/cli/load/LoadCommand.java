@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "load",
     description = {
-      "Write each line of a file as a key, and check that every node has them all.",
+      "Write each line of a file as a key, and check that every node has all the keys.",
       "It ends with the exit code 2 if no node answers within 10 seconds."
     },
     footer = {"  raft load", "  raft load --file keys.txt --node 10.0.0.1:8080"})

@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
     name = "recover",
     description = {
       "Recover groups that have permanently lost their majority.",
-      "It says what is left and what may be lost, and asks before it changes anything. The present"
-          + " data directory is kept under another name. Read docs/operations/lost-majority.md"
-          + " first."
+      "It shows which data has survived and which may be lost, and asks before it changes anything."
+          + " The present data directory is kept under another name. Read"
+          + " docs/operations/lost-majority.md first."
     },
     footer = {
       "  raft recover data/a",
@@ -40,7 +40,8 @@ public final class RecoverCommand extends RebuildCommand {
   @Option(
       names = "--into",
       paramLabel = "NEW",
-      description = "Write the new data directory here, and leave the present one in place.")
+      description =
+          "Write the new data directory here, and leave the present data directory in place.")
   @Nullable Path into;
 
   @Option(

@@ -257,8 +257,7 @@ public class DamagedEverywhereTest {
     try (LostMajority lost = inspectSurvivors()) {
       assertThat(lost.describe())
           .anyMatch(line -> line.startsWith("  lost: entries after 106,"))
-          .contains(
-              "  may be lost: later entries, if they are intact in none of these directories");
+          .contains("  may be lost: later entries, if none of these directories has them intact");
     }
   }
 
@@ -279,7 +278,7 @@ public class DamagedEverywhereTest {
       try (LostMajority lost =
           LostMajorityTest.inspectSurvivors(run.resolve("a"), run.resolve("b"), run.resolve("c"))) {
         assertThat(lost.describe())
-            .anyMatch(line -> line.startsWith("  goes on from what is intact of "));
+            .anyMatch(line -> line.startsWith("  goes on from the intact entries of "));
         lost.recoverInto(recovered, random::nextLong);
       }
       assertThat(LostMajorityTest.verificationErrors(recovered)).as("seed %d", seed).isEmpty();

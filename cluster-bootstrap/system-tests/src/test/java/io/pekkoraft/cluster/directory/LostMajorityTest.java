@@ -227,7 +227,9 @@ public class LostMajorityTest {
           .contains("group 'kv', members: a, b, c")
           .anyMatch(line -> line.startsWith("  * b has entries to "))
           .anyMatch(line -> line.startsWith("  goes on from b, with all "))
-          .anyMatch(line -> line.startsWith("  may be lost: what the others have confirmed"));
+          .anyMatch(
+              line ->
+                  line.startsWith("  may be lost: writes that the other members have confirmed"));
     }
     assertThatThrownBy(() -> inspectSurvivors(a, b))
         .hasMessageContainingAll("no majority is lost", "older copy");

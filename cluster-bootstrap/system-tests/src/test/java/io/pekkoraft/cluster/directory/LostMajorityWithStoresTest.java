@@ -218,7 +218,8 @@ class LostMajorityWithStoresTest {
 
       try (LostMajority lost = inspectSurvivors(systems.data("a"), systems.data("b"))) {
         assertThat(String.join("\n", lost.describe()))
-            .contains("counts only if it is named first", "lost: entries after", "b knows");
+            .contains(
+                "counts only if its node is named first", "lost: entries after", "b had received");
       }
       try (LostMajority lost = inspectSurvivors(systems.data("b"), systems.data("a"))) {
         lost.recoverInPlace(new Random(1)::nextLong);

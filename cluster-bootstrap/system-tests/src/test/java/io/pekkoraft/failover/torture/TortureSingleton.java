@@ -72,8 +72,7 @@ public final class TortureSingleton {
       created = Namespaces.create(SingletonNodes.IDS);
     } catch (IOException cannot) {
       System.out.println(
-          "No network is cut in this run, because network namespaces need root. Processes are only"
-              + " frozen ("
+          "No network is cut and processes are only frozen, because network namespaces need root ("
               + cannot.getMessage()
               + ")");
       return run(null);

@@ -96,7 +96,7 @@ class WalDamageTest {
 
   @Test
   @Tag("sweep")
-  void after_any_bit_flip_an_id_is_either_complete_or_rejected() {
+  void after_any_bit_flip_each_persistence_id_has_all_its_events_or_is_rejected() {
     Map<String, byte[]> files = someLog(false);
     int end = end(file(files, SEGMENT));
     int[] served = new int[3];
@@ -126,7 +126,7 @@ class WalDamageTest {
   }
 
   @Test
-  void a_zeroed_sector_is_damage_if_a_later_batch_proves_it_was_durable() {
+  void a_zeroed_sector_is_reported_as_damage_if_a_later_batch_proves_it_was_durable() {
     Map<String, byte[]> files = someLog(true);
     int end = end(file(files, SEGMENT));
     // Skip the last sector, which holds no acknowledged data. It has only the empty batch (the
