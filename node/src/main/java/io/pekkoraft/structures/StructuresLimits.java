@@ -64,7 +64,7 @@ final class StructuresLimits {
   /** Rejects unpaired surrogates, which UTF-8 encoding would silently turn into question marks. */
   static String checkCharacters(String what, String text) {
     if (!text.equals(new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8))) {
-      throw new IllegalArgumentException(what + " has half of a character (an unpaired surrogate)");
+      throw new IllegalArgumentException(what + " has half of a character");
     }
     return text;
   }

@@ -76,7 +76,7 @@ public final class RestoreCommand extends RebuildCommand {
           found.restore(node, cluster, into, replace, new SecureRandom()::nextLong);
           return into;
         });
-    kept.ifPresent(before -> console.say("the data directory from before is kept as " + before));
+    kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
     boolean repairs = !groups.isEmpty() && kept.isPresent();
     if (repairs) {
       console.note(

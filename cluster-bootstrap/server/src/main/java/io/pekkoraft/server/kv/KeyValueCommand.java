@@ -98,7 +98,7 @@ public sealed interface KeyValueCommand {
       throw new IllegalArgumentException(
           "a key-value command of version "
               + version
-              + "; this build reads only version "
+              + "; this one reads only version "
               + Codec.VERSION);
     }
     byte operation = bytes.get();
