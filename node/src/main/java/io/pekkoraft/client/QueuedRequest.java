@@ -263,7 +263,7 @@ abstract class QueuedRequest<R> implements ClientRequest {
   }
 
   private void finish(R result, Outcome reported) {
-    // A request to skip a command keeps its bytes, because the leader parses them before `taken` is
+    // The bytes of a SKIP request are not freed, because the leader parses them before `taken` is
     // set.
     if (!taken.get() && kind() != LogEntry.Kind.SKIP) {
       command = NOTHING; // Frees the bytes, since the member may keep the request for a long time.

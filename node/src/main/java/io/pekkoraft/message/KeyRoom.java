@@ -8,8 +8,8 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param usedBytes the bytes that count towards the limit; 0 if there are no keys
  * @param limitBytes the size at which new keys are refused
- * @param isNamed whether a log entry has set the limit. Until then, each key is charged the size of
- *     a session with one answer, as in release 0.3.0
+ * @param isNamed whether a log entry has set the limit. Until then, the used bytes are computed as
+ *     in release 0.3.0: each key counts as much as a session that stores one answer
  */
 @InternalApi
 public record KeyRoom(long usedBytes, long limitBytes, boolean isNamed) {

@@ -34,9 +34,9 @@ final class StructuresLimits {
   /**
    * The maximum size of the values in the answer to an update whose conditions failed. Without a
    * limit, a huge answer could exhaust the heap of all members each time they replay the log. Only
-   * version 1 of the state machine gives answers of this size. Older releases run that version
-   * without the limit, so their answer differs from a shortened one. To make such differences rare,
-   * the limit is as high as a small heap allows.
+   * version 1 of the state machine can reach this limit, which shortens its answer. Older releases
+   * of pekko-raft have no such limit, so their members give a different answer. To make such
+   * differences rare, the limit is as high as a small heap allows.
    */
   static final int MAX_UNMET_VALUE_BYTES = 16 << 20;
 

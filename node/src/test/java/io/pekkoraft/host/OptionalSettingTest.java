@@ -19,7 +19,7 @@ class OptionalSettingTest {
     "autopilot.replace-after, no",
     "autopilot.remove-after, null"
   })
-  void a_synonym_of_off_is_rejected_with_advice_to_write_off(String key, String word) {
+  void a_synonym_of_off_is_rejected_and_the_error_suggests_the_word_off(String key, String word) {
     Config config =
         ConfigFactory.parseString("pekko-raft." + key + " = " + word)
             .withFallback(ConfigFactory.defaultReference());

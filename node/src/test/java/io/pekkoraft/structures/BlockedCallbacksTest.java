@@ -101,7 +101,8 @@ class BlockedCallbacksTest {
   }
 
   @Test
-  void a_blocking_callback_for_a_lost_lock_delays_neither_other_callbacks_nor_the_sessions_end() {
+  void
+      a_blocking_callback_for_a_lost_lock_delays_neither_other_callbacks_nor_the_end_of_the_session() {
     Group group = new Group();
     RaftStructures structures = RaftStructures.of(kit.system(), group, Duration.ofMinutes(10));
     RaftHolding first = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();

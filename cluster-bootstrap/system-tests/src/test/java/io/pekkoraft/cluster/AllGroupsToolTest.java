@@ -219,7 +219,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void the_remove_command_does_not_affect_another_application_at_a_listed_members_address() {
+  void the_remove_command_does_not_affect_another_application_at_the_address_of_a_listed_member() {
     RaftMember own = start("a", systems.members("a", "b")).start(counterOn("counter", "a"));
     PekkoRaft other = start("b", systems.members("b"));
     for (RaftMember member :
@@ -233,7 +233,7 @@ class AllGroupsToolTest {
   }
 
   @Test
-  void a_process_without_the_journal_removes_a_storage_node_but_refuses_to_make_one_a_learner() {
+  void a_process_without_the_journal_can_remove_a_storage_node_but_cannot_demote_it_to_a_learner() {
     systems = new Systems(temp, "a", "b", "c", "d", "e");
     String placed =
         """

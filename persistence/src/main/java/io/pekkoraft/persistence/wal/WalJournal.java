@@ -105,9 +105,9 @@ public final class WalJournal extends AsyncWriteJournal {
 
   /**
    * Sends a reply that needs no disk write, but only after all replies to earlier requests. A
-   * persistent actor matches replies to requests by their order. It sends its next request as soon
-   * as it gets the first of the reply messages for a request, so an immediate reply could overtake
-   * the remaining ones.
+   * persistent actor matches replies to requests by their order. A reply consists of several
+   * messages, and the actor sends its next request after the first of them. An immediate reply to
+   * that next request could overtake the remaining messages.
    */
   private void inTurn(Runnable answer) {
     try {

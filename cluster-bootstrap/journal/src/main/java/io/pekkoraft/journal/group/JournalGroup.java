@@ -303,7 +303,8 @@ public final class JournalGroup implements SystemService {
         .thenCompose(
             own ->
                 own.ready()
-                    ? readiness.ofPartitions(true) // an import must be able to resume while locked
+                    // Ignores the lock of an import, which waits for readiness before it resumes.
+                    ? readiness.ofPartitions(true)
                     : CompletableFuture.completedFuture(own));
   }
 

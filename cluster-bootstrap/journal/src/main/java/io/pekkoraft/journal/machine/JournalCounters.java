@@ -14,8 +14,8 @@ import io.pekkoraft.journal.store.StoreView;
 final class JournalCounters {
 
   /**
-   * The upper limit for the clock's jump at the start of a new epoch. Above this limit, there is
-   * still room for 2^51 stamps.
+   * The latest time to which the clock may jump at the start of an epoch. It leaves room for 2^51
+   * more stamps.
    */
   private static final long LATEST_EPOCH_MICROS = Stamps.LATEST_MICROS / 2 * 3;
 
@@ -25,7 +25,7 @@ final class JournalCounters {
    */
   long micros;
 
-  /** How many times an id without events was opened. */
+  /** How many times an entity without events has started, and so has opened its persistence id. */
   long emptyOpens;
 
   /** How many uploads of entity snapshots have started. */

@@ -6,8 +6,8 @@ import io.pekkoraft.journal.protocol.PageQuery;
 import java.nio.ByteBuffer;
 
 /**
- * The keys of the store. Each begins with a letter for its kind. Numbers in keys are big-endian and
- * never negative, so that they sort by value.
+ * The keys of the store. Each begins with a letter for its kind. Numbers in keys are big-endian.
+ * Apart from boot ids, they are never negative, so they sort by value.
  */
 final class StoreKeys {
   static final byte[] COUNTERS = {'c'};
@@ -31,8 +31,8 @@ final class StoreKeys {
   }
 
   /**
-   * Returns the key of a slot in the ring buffer of ids that were opened but have no events. An
-   * id's {@link EntityHead} expires when its slot is reused.
+   * Returns the key of a slot in the ring buffer that lists the ids of entities which have started
+   * but stored no event. An id's {@link EntityHead} expires when its slot is reused.
    */
   static byte[] emptyHead(long place) {
     return numbered(new byte[] {'o'}, place);

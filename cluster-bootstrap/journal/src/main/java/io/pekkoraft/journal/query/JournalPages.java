@@ -18,7 +18,7 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Reads the journal for the queries of one plug-in. These queries share a limit on the number of
- * concurrent reads.
+ * concurrent reads in each partition.
  */
 final class JournalPages {
   private final JournalClients clients;

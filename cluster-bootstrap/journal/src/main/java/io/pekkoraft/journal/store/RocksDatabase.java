@@ -147,8 +147,8 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   /**
-   * Checks that a checkpoint can be opened. The check must precede the commit, because the previous
-   * commit and part of the Raft log are deleted once the checkpoint is committed.
+   * Checks that a checkpoint can be opened. The check must happen before the checkpoint replaces
+   * the previous one, because the previous checkpoint and part of the Raft log are then deleted.
    */
   void verifyCheckpoint(Path directory) {
     run(() -> CheckpointFiles.verifyManifest(directory));

@@ -219,7 +219,8 @@ public final class Loader {
     boolean isPermanent =
         response != null
             && response.statusCode() / 100 == 4
-            && response.statusCode() != HttpURLConnection.HTTP_CLIENT_TIMEOUT; // the node is busy
+            && response.statusCode()
+                != HttpURLConnection.HTTP_CLIENT_TIMEOUT; // a busy node gets a retry
     if (isPermanent || tookNanos > RETRY_TIMEOUT.toNanos()) {
       failure.compareAndSet(null, describe(writes, node, response, lost));
       free.release(left);
