@@ -17,15 +17,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -147,10 +146,11 @@ final class RestoreCheck {
     others.addAll(Transport.of(here.system()).connected());
     others.remove(here.address());
     boolean haveAllAnswered = haveAllAnswered(others);
+    boolean isExtra = takeExtraRound();
     Optional<String> found = finding();
-    if (found.isEmpty() && round < (haveAllAnswered ? FEWEST_ROUNDS : MOST_ROUNDS)) {
+    if (found.isEmpty() && (isExtra || round < (haveAllAnswered ? FEWEST_ROUNDS : MOST_ROUNDS))) {
       others.forEach(this::survey);
-      schedule(takeExtraRound() ? round : round + 1);
+      schedule(isExtra ? round : round + 1);
       return;
     }
     if (found.isPresent() || haveAllAnswered) {
@@ -179,39 +179,45 @@ final class RestoreCheck {
   private void survey(String process) {
     var unused =
         ask(process, new RemoteQuestion.Groups())
-            .thenCompose(groups -> askForStatuses(process, (RemoteAnswer.Groups) groups))
-            .thenCompose(notRunning -> hasDataOfAny(process, notRunning))
-            .thenAccept(isStarting -> onAnswered(process, isStarting));
+            .thenCompose(groups -> surveyGroups(process, ((RemoteAnswer.Groups) groups).all()));
   }
 
-  /** Completes with the restored groups whose members do not run in that process yet. */
-  private CompletionStage<Set<String>> askForStatuses(String process, RemoteAnswer.Groups groups) {
-    Set<String> notRunning = new ConcurrentSkipListSet<>(restored.keySet());
-    groups.all().forEach(notRunning::remove);
-    Consumer<RemoteAnswer> onAnswer =
-        answer -> {
-          RaftStatus status = ((RemoteAnswer.Status) answer).status();
-          onStatus(status);
-          if (status.role() == RaftStatus.Role.RECOVERING) {
-            notRunning.add(status.group().group());
-          }
-        };
+  private CompletionStage<Void> surveyGroups(String process, List<String> groups) {
+    List<CompletableFuture<RaftStatus>> statuses =
+        groups.stream()
+            .filter(restored::containsKey)
+            .limit(MOST_GROUPS)
+            .map(group -> ask(process, new RemoteQuestion.Status(group)).toCompletableFuture())
+            .map(answer -> answer.thenApply(it -> ((RemoteAnswer.Status) it).status()))
+            .toList();
     return CompletableFuture.allOf(
-            groups.all().stream()
-                .filter(restored::containsKey)
-                .limit(MOST_GROUPS)
-                .map(group -> ask(process, new RemoteQuestion.Status(group)).thenAccept(onAnswer))
-                .map(CompletionStage::toCompletableFuture)
+            statuses.stream()
+                .map(status -> status.thenAccept(this::onStatus))
                 .toArray(CompletableFuture<?>[]::new))
-        .thenApply(all -> notRunning);
+        .thenCompose(
+            all ->
+                isStarting(
+                    process, groups, statuses.stream().map(CompletableFuture::join).toList()))
+        .thenAccept(isStarting -> onAnswered(process, isStarting));
   }
 
   /**
-   * Completes with whether the process stores data of any of these groups. If it does, it is still
-   * starting their members. A client, or a node with an empty disk, has no such data.
+   * Finds out whether a process has data of a restored group, but does not run its member yet. A
+   * client and a node with an empty disk run no member either, so the statuses are not enough.
    */
-  private CompletionStage<Boolean> hasDataOfAny(String process, Set<String> groups) {
-    if (groups.isEmpty()) {
+  private CompletionStage<Boolean> isStarting(
+      String process, List<String> groups, List<RaftStatus> statuses) {
+    Set<String> notRunning = new HashSet<>(restored.keySet());
+    groups.forEach(notRunning::remove);
+    for (RaftStatus status : statuses) {
+      if (status.role() == RaftStatus.Role.RECOVERING) {
+        if (status.group().incarnation() != 0) {
+          return CompletableFuture.completedFuture(true); // The member is reading its log.
+        }
+        notRunning.add(status.group().group());
+      }
+    }
+    if (notRunning.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
     return ask(process, new RemoteQuestion.Inventory())
@@ -221,7 +227,7 @@ final class RestoreCheck {
                     && Stream.concat(
                             stored.idle().stream(),
                             stored.replicas().stream().map(replica -> replica.group().group()))
-                        .anyMatch(groups::contains));
+                        .anyMatch(notRunning::contains));
   }
 
   private CompletionStage<RemoteAnswer> ask(String process, RemoteQuestion question) {

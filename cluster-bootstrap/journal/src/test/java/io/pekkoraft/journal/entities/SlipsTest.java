@@ -10,8 +10,10 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.directory.RestoreMark;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +105,46 @@ class SlipsTest {
     assertIsRefused("c");
 
     cluster.heal();
+    assertThat(append("a", "3")).containsOnly("123");
+  }
+
+  /** The restored node stops waiting for silent nodes after 7 s, so b answers just in time. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5200, 6200})
+  void a_restored_node_waits_for_a_node_that_reads_its_log(int millisUntilItStarts)
+      throws IOException {
+    restore("c");
+    cluster.crash("b");
+    cluster.elapse(Duration.ofSeconds(5)); // a notices that it has no majority
+    cluster.start("c");
+    cluster.elapse(Duration.ofMillis(millisUntilItStarts));
+    startUntilItReadsItsLog("b");
+    cluster.elapse(LONGER_THAN_CHECK);
+    assertThat(health("b").reason()).contains("is reading its log");
+
+    cluster.machine("b").hangNoMore();
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(health("c").reason()).contains("is still running on");
+    assertThat(append("a", "3")).containsOnly("123");
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // answerFor(null) makes a node answer like release 0.3.0
+  void a_restored_node_waits_for_a_node_of_an_old_release_that_reads_its_log() throws IOException {
+    restore("c");
+    cluster.crash("b");
+    startUntilItReadsItsLog("b");
+    RemoteAdmin.of(cluster.system("b")).answerFor((RemoteAdmin.Source) null);
+    cluster.elapse(Duration.ofSeconds(5)); // a notices that it has no majority
+    cluster.start("c");
+    cluster.elapse(LONGER_THAN_CHECK);
+    assertThat(health("b").reason()).contains("is reading its log");
+
+    cluster.machine("b").hangNoMore();
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(health("c").reason()).contains("is still running on");
     assertThat(append("a", "3")).containsOnly("123");
   }
 
@@ -316,6 +358,16 @@ class SlipsTest {
   private void start(String id) {
     cluster.start(id);
     entities.awaitReady(id);
+  }
+
+  /** Starts a node, and lets its disk hang as soon as a member has begun to read its log. */
+  private void startUntilItReadsItsLog(String id) {
+    Machine machine = cluster.machine(id);
+    machine.hang(
+        dispatcher ->
+            dispatcher.startsWith("pekko-raft.persistence.")
+                && machine.members().stream().anyMatch(it -> it.boot() == machine.boot()));
+    cluster.start(id);
   }
 
   private void startEmpty(String id) {
