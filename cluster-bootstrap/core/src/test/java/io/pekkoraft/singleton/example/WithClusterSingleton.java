@@ -5,10 +5,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
-/**
- * The code before the migration to the Raft singleton. It depends on Pekko Cluster and a correct
- * downing strategy.
- */
+/** The code before the migration. It depends on Pekko Cluster and a correct downing strategy. */
 public final class WithClusterSingleton {
   private WithClusterSingleton() {}
 
