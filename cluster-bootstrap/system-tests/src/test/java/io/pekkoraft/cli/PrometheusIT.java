@@ -68,7 +68,7 @@ class PrometheusIT {
         for (Config panel : DASHBOARD.getConfigList("panels")) {
           if (panel.hasPath(
               "targets")) { // The panels of features that these nodes lack are nested in collapsed
-                            // rows, which have no targets.
+            // rows, which have no targets.
             await(panel.getString("title"), values -> !values.isEmpty());
           }
         }

@@ -245,7 +245,7 @@ public final class FailureShrinker {
     int steps = best.steps().size();
     if (steps == 0) {
       return "The test also fails without a fault, and with messages delivered in the order of"
-                 + " sending";
+          + " sending";
     }
     return steps == original.steps().size()
         ? "The kit has found no step to drop"
