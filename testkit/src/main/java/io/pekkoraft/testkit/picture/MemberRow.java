@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one member, as a {@link Picture} shows it: its process, its role, its log and its
+ * The state of one member, as a {@code Picture} shows it: its process, its role, its log and its
  * disk.
  */
 @InternalApi

@@ -10,7 +10,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how one kind of message is shown in a {@link Picture}: its label and its fields. In a
+ * Describes how one kind of message is shown in a {@code Picture}: its label and its fields. In a
  * simulation, each field is read from the whole message. A {@link FlightRecord} keeps only the
  * header of a message, so for such a record the fields are read from the header.
  */

@@ -49,7 +49,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how each protocol message is drawn in a {@link Picture}. The descriptions are used both
+ * Describes how each protocol message is drawn in a {@code Picture}. The descriptions are used both
  * for simulated runs and for the {@link FlightRecord}s of real members.
  */
 @InternalApi
