@@ -24,7 +24,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -183,21 +185,21 @@ final class RestoreCheck {
   }
 
   private CompletionStage<Void> surveyGroups(String process, List<String> groups) {
-    List<CompletableFuture<RaftStatus>> statuses =
-        groups.stream()
-            .filter(restored::containsKey)
-            .limit(MOST_GROUPS)
-            .map(group -> ask(process, new RemoteQuestion.Status(group)).toCompletableFuture())
-            .map(answer -> answer.thenApply(it -> ((RemoteAnswer.Status) it).status()))
-            .toList();
+    List<RaftStatus> statuses = new CopyOnWriteArrayList<>();
+    Consumer<RemoteAnswer> onAnswer =
+        answer -> {
+          RaftStatus status = ((RemoteAnswer.Status) answer).status();
+          onStatus(status);
+          statuses.add(status);
+        };
     return CompletableFuture.allOf(
-            statuses.stream()
-                .map(status -> status.thenAccept(this::onStatus))
+            groups.stream()
+                .filter(restored::containsKey)
+                .limit(MOST_GROUPS)
+                .map(group -> ask(process, new RemoteQuestion.Status(group)).thenAccept(onAnswer))
+                .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            all ->
-                isStarting(
-                    process, groups, statuses.stream().map(CompletableFuture::join).toList()))
+        .thenCompose(all -> isStarting(process, groups, statuses))
         .thenAccept(isStarting -> onAnswered(process, isStarting));
   }
 

@@ -131,7 +131,7 @@ public class LostMajorityTest {
       Systems.await("c takes no part", () -> old.status().role() == RaftStatus.Role.FAILED);
       assertThat(old.status().reason())
           .contains("'counter' was recovered without this member")
-          .contains("says 'a'", "rename its data directory", "PEKKO_RAFT_JOIN")
+          .contains("according to 'a'", "rename its data directory", "PEKKO_RAFT_JOIN")
           .contains("also recovered and you want to keep it, stop the other group");
 
       Shop b = Shop.start(systems, "b", more + "pekko-raft.node.join = true\n");
