@@ -124,7 +124,7 @@ final class ArteryAdmin implements Admin {
                   }
                 });
     if (isSilent) { // Do not wait for a process that has never answered. The request above was sent
-                    // only to detect when that process becomes reachable.
+      // only to detect when that process becomes reachable.
       throw RequestFailedException.noAnswer(false, "");
     }
     // status() returns the members' addresses as stored in the log. Only why() returns their
