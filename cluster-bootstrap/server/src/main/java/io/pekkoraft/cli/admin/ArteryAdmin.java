@@ -123,8 +123,9 @@ final class ArteryAdmin implements Admin {
                     silent.onAnswered(process);
                   }
                 });
-    if (isSilent) { // Do not wait for a process that has never answered. The request above was sent
-      // only to detect when that process becomes reachable.
+    if (isSilent) {
+      // Do not wait for a process that has never answered. The request above was sent only to
+      // detect when that process becomes reachable.
       throw RequestFailedException.noAnswer(false, "");
     }
     // status() returns the members' addresses as stored in the log. Only why() returns their
