@@ -170,20 +170,32 @@ final class ProjectionChange {
         .thenCompose(
             next -> {
               scope.limit().check();
-              return next.write(scope, name).thenApply(written -> next.revision() + 1);
+              return next.write(scope, name).thenApply(written -> next);
             })
         .thenApply(
-            revision -> {
+            next -> {
               if (running != null && !moves()) {
-                watch.progressOf(name).saved(revision);
+                watch.progressOf(name).saved(next.revision() + 1);
               }
               LOG.info(
                   "The projection {} was changed on request: {} {}",
                   Printable.of(name),
                   job,
                   request.find("offset", Object.class).orElse(""));
+              warnIfRebuiltWithoutPause(next);
               return Done.done();
             });
+  }
+
+  /** A reset without a pause is not refused, because it is harmless unless the model is emptied. */
+  private void warnIfRebuiltWithoutPause(StoredOffset next) {
+    if (job == OperatorJob.RESET && next.offset() == null && !next.isPaused()) {
+      LOG.warn(
+          "The projection {} was not paused when it was reset. If you have emptied its read model,"
+              + " new events may have reached the model before the old ones. In that case, pause"
+              + " it, empty the model again, reset it, and resume it.",
+          Printable.of(name));
+    }
   }
 
   private CompletionStage<StoredOffset> changed(StoredOffset stored) {

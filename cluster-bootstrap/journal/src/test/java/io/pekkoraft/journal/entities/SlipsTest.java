@@ -33,8 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests an operator's mistakes in a restore or a recovery: a step is left out, done twice, done on
  * the wrong node, or interrupted. Each partition has the event "1", which is in the backup, and the
- * later event "2". {@link RolloutSlipsTest} covers mistakes in upgrades and moves, and {@code
- * CartsSlipsIT} covers those that need real processes.
+ * later event "2". {@link RolloutSlipsTest} covers mistakes in upgrades and moves, {@code
+ * RebuildSlipsTest} those in the rebuild of a read model, and {@code CartsSlipsIT} those that need
+ * real processes.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
