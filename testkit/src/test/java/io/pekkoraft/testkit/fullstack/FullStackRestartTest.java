@@ -149,6 +149,7 @@ class FullStackRestartTest {
   }
 
   private static void allStoppedAt(FullStackCluster cluster, long index) {
+    List<String> stopped = new ArrayList<>();
     for (String name : cluster.names()) {
       CompletableFuture<RaftStatus> answer = cluster.group(name).status().toCompletableFuture();
       cluster.await("a status", TIMEOUT, answer::isDone);
@@ -157,7 +158,9 @@ class FullStackRestartTest {
         assertThat(status.role()).as(name).isNotEqualTo(RaftStatus.Role.FAILED);
         assertThat(status.stopped()).as(name).isNotNull();
         assertThat(status.reason()).contains("applying has stopped at entry " + index);
+        stopped.add(name);
       }
     }
+    assertThat(stopped).as("members that have reached entry %s", index).isEqualTo(cluster.names());
   }
 }
