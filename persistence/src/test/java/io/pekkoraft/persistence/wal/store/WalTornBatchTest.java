@@ -10,6 +10,7 @@ import io.pekkoraft.persistence.wal.recovery.RecoveredWal;
 import io.pekkoraft.persistence.wal.recovery.WalRecovery;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,13 +104,13 @@ class WalTornBatchTest {
     long all = (1L << batch.sectors()) - 1;
 
     for (long kept = 0; kept < all; kept++) {
-      LogFixture reopened = LogFixture.reopened(batch.withSectors(kept));
-      int zeros = filling.equals("\0") ? reopened.replay("a").size() : 2;
+      Map<String, byte[]> torn = batch.withSectors(kept);
       // If only all-zero sectors are lost, the batch is still intact.
-      assertThat(reopened.replay("a")).startsWith("1 one", "2 two").hasSize(zeros);
-      if (zeros == 3) {
-        assertThat(reopened.replay("a")).last().isEqualTo("3 " + payload);
-      }
+      boolean isIntact = Arrays.equals(segment(torn), segment(batch.with()));
+      assertThat(LogFixture.reopened(torn).replay("a"))
+          .as("kept sectors %s", Long.toBinaryString(kept))
+          .isEqualTo(
+              isIntact ? List.of("1 one", "2 two", "3 " + payload) : List.of("1 one", "2 two"));
     }
   }
 
