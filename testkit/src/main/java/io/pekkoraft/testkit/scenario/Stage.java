@@ -160,7 +160,7 @@ public final class Stage {
    */
   public void slowDisk(String member, Duration time) {
     if (time.toNanos() < DISK_NANOS) {
-      throw new IllegalArgumentException("the latency of a slow disk must be at least 1 ms");
+      throw new IllegalArgumentException("the latency of a slow disk must be at least 0.2 ms");
     }
     cluster.slowDisk(member, Math.toIntExact(time.toNanos() / DISK_NANOS));
   }
