@@ -157,8 +157,20 @@ final class RestoreCheck {
     }
     if (found.isPresent() || haveAllAnswered) {
       store(found.isPresent());
+    } else {
+      warnIfStarting();
     }
     refusal.complete(found.map(mark::refusal));
+  }
+
+  private synchronized void warnIfStarting() {
+    if (!starting.isEmpty()) {
+      LOG.warn(
+          "this node was restored or recovered, and no longer waits for {}, which hold data of its"
+              + " groups but have not finished starting them. Its groups now replace theirs. If"
+              + " that is a mistake, stop all nodes and keep their data directories",
+          new TreeSet<>(starting));
+    }
   }
 
   private synchronized boolean haveAllAnswered(Set<String> others) {

@@ -2,6 +2,10 @@ package io.pekkoraft.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftGroupSetup;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 import scala.concurrent.duration.FiniteDuration;
 
@@ -138,12 +143,27 @@ class RestoreWithDiscoveryTest {
   }
 
   @Test
-  void the_restored_node_leads_after_a_minute_if_another_process_never_starts_its_member() {
+  void the_restored_node_warns_and_leads_after_a_minute_if_a_process_never_starts_its_member() {
     restartWithoutGroup("b");
-    startRestored(0);
-    cluster.elapse(Duration.ofSeconds(70));
+    Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.cluster.RestoreCheck");
+    ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+    warnings.start();
+    logger.addAppender(warnings);
+    logger.setLevel(Level.WARN);
+    try {
+      startRestored(0);
+      cluster.elapse(Duration.ofSeconds(70));
+    } finally {
+      logger.setLevel(null);
+      logger.detachAppender(warnings);
+    }
 
     assertThat(status("d").role()).isEqualTo(RaftStatus.Role.LEADER);
+    assertThat(warnings.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .contains("no longer waits for", "@b:");
   }
 
   private void restartWithoutGroup(String process) {
