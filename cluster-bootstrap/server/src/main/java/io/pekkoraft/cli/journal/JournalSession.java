@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
@@ -127,8 +128,7 @@ final class JournalSession {
 
   int skip(String name, String key, boolean yes) throws IOException {
     FailingEvent event =
-        await(admin.projections()).stream()
-            .filter(one -> one.name().equals(name) && one.key().equals(key))
+        statusOf(name, key)
             .flatMap(one -> one.failingEvent().stream())
             .findFirst()
             .orElseThrow(
@@ -142,6 +142,11 @@ final class JournalSession {
   }
 
   int reset(String name, String key, long offset, boolean yes) throws IOException {
+    if (offset == 0 && statusOf(name, key).anyMatch(one -> !one.isPaused())) {
+      console.note(
+          "the projection is not paused. To rebuild its read model, pause it before you empty the"
+              + " model, or new events can reach the model before the old ones");
+    }
     confirm(
         "the projection handles all events"
             + (offset == 0 ? " again" : " after the offset " + offset)
@@ -149,6 +154,11 @@ final class JournalSession {
         yes);
     return done(
         admin.reset(name, key, offset == 0 ? Offset.noOffset() : Offset.sequence(offset)), "reset");
+  }
+
+  private Stream<ProjectionStatus> statusOf(String name, String key) {
+    return await(admin.projections()).stream()
+        .filter(one -> one.name().equals(name) && one.key().equals(key));
   }
 
   int erase(List<String> ids, boolean yes) throws IOException {

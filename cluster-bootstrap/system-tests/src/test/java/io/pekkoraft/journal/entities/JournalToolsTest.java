@@ -145,9 +145,10 @@ class JournalToolsTest {
     assertThat(raft(1, "erase", "Dairy|ann", "--yes"))
         .contains("not erased: the journal has no trace of Dairy|ann")
         .doesNotContain("erased from");
-    raft(0, "reset", "totals", "all", "--yes");
+    assertThat(raft(0, "reset", "totals", "all", "--yes")).doesNotContain("is not paused");
     raft(0, "resume", "totals", "all");
     assertThat(raft(0, "projections")).contains("running", "none");
+    assertThat(raft(0, "reset", "totals", "all", "--yes")).contains("is not paused");
     assertThat(raft(0, "snapshots", "--help")).containsPattern("Default:\\s+10\\.");
     assertThat(raft(0, "erase", "--help")).startsWith("usage: raft journal erase");
   }
