@@ -173,7 +173,7 @@ class CartsMoveIT {
    * request since the migration.
    */
   private void eraseCart() throws IOException {
-    assertThat(journal("erase '").output())
+    assertThat(journal("erase 'Cart|42'").output())
         .contains("erased from the stores and logs of carts-0, carts-1, carts-2");
   }
 
