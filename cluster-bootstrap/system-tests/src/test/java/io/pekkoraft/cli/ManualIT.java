@@ -293,9 +293,8 @@ class ManualIT {
       assertThat(read(manual, "after")).isEqualTo(404);
       assertThat(manual.type("bin/raft status")).contains("b  does not answer, and is no member");
       assertThat(manual.type("bin/raft snapshot")).contains("a  has a snapshot");
-      int backups =
-          backups(a); // Wait for two more backups, because the first may have begun before the last
-      // write.
+      // Wait for two more backups, because the first may have begun before the last write.
+      int backups = backups(a);
       Waiting.until("a backup has the last write", () -> backups(a) > backups + 1, a::output);
       manual.type(SERVER, "mv data/b data/b.kept");
       RunningProgram b = manual.begin(SERVER, "bin/run-node b --join");
