@@ -227,8 +227,9 @@ final class CartsPods implements AutoCloseable {
         .output();
   }
 
+  /** The default timeout of 2 s is too short for TLS handshakes while six pods share two cores. */
   void assertThreeVoters() {
-    assertThat(CartsSample.voters(type(0, "raft members")))
+    assertThat(CartsSample.voters(type(0, "raft members --timeout 20s")))
         .containsExactly("carts-0 carts-1 carts-2", "carts-0 carts-1 carts-2");
   }
 
