@@ -109,6 +109,23 @@ class RemoteToolTest {
     }
   }
 
+  @Test
+  void the_tool_waits_for_a_silent_member_as_long_as_the_user_has_asked() {
+    try (Systems systems = new Systems(temp, "a", "b", "c")) {
+      form(systems, "");
+      systems.kill("c");
+      List<String> arguments =
+          List.of("members", "--member", "127.0.0.1:" + systems.port("a"), "--timeout", "12");
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+      long start = System.nanoTime();
+      int code = RaftTool.run(out, arguments.toArray(String[]::new));
+
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(12));
+      assertDone("no answer", new Result(code, out.toString(UTF_8)));
+    }
+  }
+
   private static Result init(Systems systems, String input, String... options) {
     List<String> arguments =
         new ArrayList<>(List.of("init", "--member", "127.0.0.1:" + systems.port("a")));

@@ -16,6 +16,7 @@ import io.pekkoraft.server.members.Members;
 import io.pekkoraft.server.members.Why;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -114,9 +115,11 @@ final class ArteryAdmin implements Admin {
   public NodeStatus status() {
     boolean isSilent = silent.contains(process);
     silent.onAsked(process);
+    // This request may have to open the connection, and the user may have allowed long for that.
+    Duration patience = Collections.max(List.of(timeout, silent.grace()));
     CompletionStage<RaftStatus> answer =
         member
-            .status(group, timeout)
+            .status(group, patience)
             .whenComplete(
                 (status, failure) -> {
                   if (failure == null || failure.getCause() instanceof NoSuchElementException) {
@@ -130,7 +133,7 @@ final class ArteryAdmin implements Admin {
     }
     // status() returns the members' addresses as stored in the log. Only why() returns their
     // current addresses.
-    CompletionStage<Explanation> why = member.why(group, timeout);
+    CompletionStage<Explanation> why = member.why(group, patience);
     return NodeStatus.of(await(answer), await(why).status().configuration());
   }
 

@@ -21,6 +21,10 @@ final class SilentProcesses {
     this.grace = grace;
   }
 
+  Duration grace() {
+    return grace;
+  }
+
   void onAsked(String process) {
     asked.putIfAbsent(process, Deadline.in(grace));
   }
