@@ -11,11 +11,11 @@ import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.RaftMetrics;
-import io.pekkoraft.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +32,7 @@ import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.event.EventStream;
 import org.apache.pekko.remote.RARP;
+import org.apache.pekko.remote.artery.ArteryTransport;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -264,18 +265,20 @@ class DowningIT {
       nodes.startAll(3, INCLUDE);
       nodes.untilIs(State.RUNNING, 0, 1, 2);
       nodes.link(false, 0, 1, 2);
-      String expelled = nodes.get(0).address().toString();
+      Address expelled = nodes.get(0).address();
       nodes.until(
           "both others have quarantined it",
-          () ->
-              IntStream.of(1, 2)
-                  .mapToObj(node -> Transport.of(nodes.get(node)).describeQuarantine(expelled))
-                  .noneMatch(String::isEmpty));
+          () -> hasQuarantined(nodes.get(1), expelled) && hasQuarantined(nodes.get(2), expelled));
 
       nodes.link(true, 0, 1, 2);
 
       nodes.untilEnded(0);
     }
+  }
+
+  private static boolean hasQuarantined(ActorSystem<?> system, Address other) {
+    ArteryTransport artery = (ArteryTransport) ((RARP) RARP.apply(system)).provider().transport();
+    return artery.association(other).associationState().isQuarantined();
   }
 
   @Test
