@@ -110,6 +110,7 @@ class RemoteToolTest {
   }
 
   @Test
+  @Tag("extended")
   void the_tool_waits_for_a_silent_member_as_long_as_the_user_has_asked() {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       form(systems, "");
