@@ -45,10 +45,10 @@ final class CartsPods implements AutoCloseable {
   private final String manifest;
   private final HeadlessService service;
 
-  CartsPods(Path volumes) throws IOException {
+  CartsPods(Path volumes, CartsSecret.Keys keys) throws IOException {
     this.volumes = volumes;
     image = CartsImage.build(Files.createDirectory(volumes.resolve("app")));
-    secret = CartsSecret.createIn(Files.createDirectory(volumes.resolve("tls")));
+    secret = CartsSecret.createIn(Files.createDirectory(volumes.resolve("tls")), keys);
     manifest = Files.readString(CartsSample.file("kubernetes.yaml"));
     service = new HeadlessService("carts." + NAMESPACE + ".svc.cluster.local", addresses.values());
   }
@@ -227,7 +227,7 @@ final class CartsPods implements AutoCloseable {
         .output();
   }
 
-  /** The default timeout of 2 s is too short for TLS handshakes while six pods share two cores. */
+  /** The default timeout of 2 s can be too short for TLS handshakes on a busy machine. */
   void assertThreeVoters() {
     assertThat(CartsSample.voters(type(0, "raft members --timeout 20s")))
         .containsExactly("carts-0 carts-1 carts-2", "carts-0 carts-1 carts-2");

@@ -11,8 +11,28 @@ record CartsSecret(Path directory) {
   static final Map<String, String> PASSWORDS =
       Map.of("KEY_STORE_PASSWORD", "secret", "TRUST_STORE_PASSWORD", "another");
 
-  static CartsSecret createIn(Path directory) throws IOException {
-    String commands = Procedure.of("operations/secure.md", "Between processes").block("");
+  /** The type of the keys, as {@code openssl} takes it. */
+  enum Keys {
+    OF_THE_MANUAL("rsa:3072"),
+
+    /**
+     * The tests' JVMs run without the C2 compiler, which makes an RSA signature ten times as slow.
+     * The handshakes of six such pods would occupy two cores for many seconds.
+     */
+    QUICK("ec -pkeyopt ec_paramgen_curve:P-256");
+
+    private final String type;
+
+    Keys(String type) {
+      this.type = type;
+    }
+  }
+
+  static CartsSecret createIn(Path directory, Keys keys) throws IOException {
+    String commands =
+        Procedure.of("operations/secure.md", "Between processes")
+            .block("")
+            .replace(Keys.OF_THE_MANUAL.type, keys.type);
     String name = Procedure.of("operations/kubernetes.md").command("subjectAltName=");
     Program.of("bash", "-euc", commands.replace("subjectAltName=IP:10.0.0.1", name))
         .in(directory)

@@ -132,7 +132,7 @@ class KubernetesIT {
 
   @Test
   void the_kubernetes_secret_from_the_manual_has_the_keys_that_the_pods_read() throws IOException {
-    CartsSecret.createIn(home);
+    CartsSecret.createIn(home, CartsSecret.Keys.OF_THE_MANUAL);
     cluster
         .shell(manual.command("kubectl create secret generic carts-tls"))
         .variables(CartsSecret.PASSWORDS)
