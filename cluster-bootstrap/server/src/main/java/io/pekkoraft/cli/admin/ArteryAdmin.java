@@ -43,7 +43,7 @@ final class ArteryAdmin implements Admin {
 
   /**
    * @param process the Artery address of the member's actor system
-   * @param maxTimeout the upper limit for the timeout of each request
+   * @param maxTimeout the upper limit for the timeout of each request except {@link #status}
    */
   ArteryAdmin(
       ActorSystem<?> system,
@@ -115,7 +115,7 @@ final class ArteryAdmin implements Admin {
   public NodeStatus status() {
     boolean isSilent = silent.contains(process);
     silent.onAsked(process);
-    // This request may have to open the connection, and the user may have allowed long for that.
+    // This request may have to open the connection, for which the user may have raised --timeout.
     Duration patience = Collections.max(List.of(timeout, silent.grace()));
     CompletionStage<RaftStatus> answer =
         member

@@ -53,7 +53,7 @@ public final class ProcessGroups {
   private @Nullable RemoteAnswer inventory;
 
   /**
-   * @param maxTimeout the upper limit for the timeout of each request
+   * @param maxTimeout the upper limit for the timeout of each request, except those of a survey
    * @param grace how long to wait for a group's other members after the first has answered
    */
   ProcessGroups(

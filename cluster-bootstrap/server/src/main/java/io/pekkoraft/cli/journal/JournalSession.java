@@ -17,12 +17,12 @@ import io.pekkoraft.journal.admin.StoredItem;
 import io.pekkoraft.journal.admin.TypeSize;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * the result, and returns the exit code.
  */
 final class JournalSession {
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
+
   private final JournalAdmin admin;
   private final Duration timeout;
   private final Console console;
@@ -128,7 +130,8 @@ final class JournalSession {
 
   int skip(String name, String key, boolean yes) throws IOException {
     FailingEvent event =
-        statusOf(name, key)
+        await(admin.projections()).stream()
+            .filter(one -> one.name().equals(name) && one.key().equals(key))
             .flatMap(one -> one.failingEvent().stream())
             .findFirst()
             .orElseThrow(
@@ -142,7 +145,7 @@ final class JournalSession {
   }
 
   int reset(String name, String key, long offset, boolean yes) throws IOException {
-    if (offset == 0 && statusOf(name, key).anyMatch(one -> !one.isPaused())) {
+    if (offset == 0 && isKnownToRun(name, key)) {
       console.note(
           "the projection is not paused. To rebuild its read model, pause it before you empty the"
               + " model, or new events can reach the model before the old ones");
@@ -156,9 +159,14 @@ final class JournalSession {
         admin.reset(name, key, offset == 0 ? Offset.noOffset() : Offset.sequence(offset)), "reset");
   }
 
-  private Stream<ProjectionStatus> statusOf(String name, String key) {
-    return await(admin.projections()).stream()
-        .filter(one -> one.name().equals(name) && one.key().equals(key));
+  /**
+   * The list of projections needs all partitions, but a reset needs only one. So a failure of the
+   * list must not stop the reset.
+   */
+  private boolean isKnownToRun(String name, String key) {
+    JournalAdmin brief = admin.withTimeout(Collections.min(List.of(timeout, LOOKUP_TIMEOUT)));
+    return await(brief.projections().exceptionally(failure -> List.of())).stream()
+        .anyMatch(one -> one.name().equals(name) && one.key().equals(key) && !one.isPaused());
   }
 
   int erase(List<String> ids, boolean yes) throws IOException {
