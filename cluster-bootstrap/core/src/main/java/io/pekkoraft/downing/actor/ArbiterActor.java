@@ -167,8 +167,9 @@ final class ArbiterActor extends AbstractBehavior<Object> {
         && unanswered * settings.interval().toNanos() >= 2 * settings.times().electionNanos()) {
       unanswered = 0;
       LOG.warn(
-          "The leader {} grants no node leases, so this member asks for the leadership. Check that"
-              + " process's version and its {}, and whether the network is slow.",
+          "The leader {} grants no node leases, so this member asks for the leadership. The"
+              + " leader or the network may be overloaded. If not, check the leader's version and"
+              + " its {}.",
           leader,
           DowningSettings.MODE);
       groups.askToHandOver().accept(address, own.node());
