@@ -30,7 +30,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void the_limit_for_sending_also_applies_to_urgent_snapshots_but_never_to_writing() {
+  void an_urgent_snapshot_is_written_without_delay_but_sent_within_the_sending_limit() {
     SnapshotBudget budget = new SnapshotBudget(100, 0, 0);
     budget.load(0);
     budget.hurry(SECOND);
@@ -78,7 +78,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void throttling_is_suspended_only_while_a_member_is_stopping() {
+  void a_stopping_member_suspends_throttling_until_its_snapshot_writer_has_ended() {
     SnapshotBudget budget = new SnapshotBudget(0, 100, 0);
     budget.load(0);
     budget.toWrite(100, 0);

@@ -96,7 +96,7 @@ class ReplicatedFormatTest {
   }
 
   @Test
-  void the_state_is_captured_only_when_there_are_many_idempotency_keys_and_has_the_snapshot_format()
+  void with_many_idempotency_keys_the_state_is_captured_in_the_snapshot_format()
       throws IOException {
     ReplicatedMachine<Long> machine = new ReplicatedMachine<>(COUNTER, PEKKO.system());
     assertThat(machine.capture()).isNull();

@@ -201,7 +201,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void a_majority_of_the_new_voters_and_of_the_old_ones_has_to_answer() {
+  void a_change_waits_unless_a_majority_of_the_remaining_voters_answers() {
     NodeState leader = leader(voters("abcde"));
     Predicate<NodeId> answers = id -> "abc".contains(id.value());
     Configuration present = leader.configuration();

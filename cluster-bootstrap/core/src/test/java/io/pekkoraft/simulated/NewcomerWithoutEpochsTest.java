@@ -74,7 +74,7 @@ class NewcomerWithoutEpochsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"epochs", "key-limit"})
-  void only_the_newcomer_with_the_feature_becomes_a_voter(String feature) {
+  void a_newcomer_becomes_a_voter_only_if_it_supports_the_features_that_the_log_uses(String feature) {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> PekkoRaft.get(system).start(GROUP, new Mails()))
             .config("include classpath(\"pekko-raft-application.conf\")")

@@ -42,13 +42,13 @@ class DemandingClientsIT {
   private final List<RunningProgram> nodes = new ArrayList<>();
 
   @Test
-  void nodes_with_128_mib_of_heap_survive_the_crowd(
+  void nodes_with_128_mib_of_heap_survive_many_demanding_clients(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
     serveCrowd("-Xmx128m", directory);
   }
 
   @Test
-  void nodes_with_512_mib_of_heap_survive_the_crowd(
+  void nodes_with_512_mib_of_heap_survive_many_demanding_clients(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
     serveCrowd("-Xmx512m", directory);
   }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member rejoins without an operator after damage to any file in its data directory. */
+/** Tests how a member returns to its groups after a file in its data directory is damaged. */
 class DamagedFileTest {
   private static final SimulatedStorageProvider DISK = new SimulatedStorageProvider();
   private static final Path DATA = Path.of("/data");
@@ -80,7 +80,7 @@ class DamagedFileTest {
     return cluster;
   }
 
-  /** Restarts node a and syncs its disk, so that deleted files are no longer listed. */
+  /** Crashes node a, syncs its disk so that deleted files are no longer listed, and starts it. */
   private static void settleFiles(ApplicationCluster cluster) {
     cluster.elapse(Duration.ofSeconds(1));
     cluster.crash("a");
@@ -198,14 +198,14 @@ class DamagedFileTest {
   @Tag("sweep")
   @ParameterizedTest
   @EnumSource
-  void a_founder_survives_damage_to_any_file(Damage damage) throws IOException {
+  void a_founder_votes_again_after_one_of_its_files_is_damaged(Damage damage) throws IOException {
     damageEachFile(damage, cluster -> {});
   }
 
   @Tag("sweep")
   @ParameterizedTest
   @EnumSource
-  void a_readmitted_member_survives_damage_to_any_file(Damage damage) throws IOException {
+  void a_readmitted_member_votes_again_after_one_of_its_files_is_damaged(Damage damage) throws IOException {
     damageEachFile(
         damage,
         cluster -> {
@@ -215,6 +215,10 @@ class DamagedFileTest {
         });
   }
 
+  /**
+   * Damages one file of node a at a time, each in a new cluster. Skips set-aside data and the
+   * directory of the coordination group. The marker files STARTED and RETURNED are only removed.
+   */
   private void damageEachFile(Damage damage, Consumer<ApplicationCluster> before)
       throws IOException {
     SoftAssertions all = new SoftAssertions();

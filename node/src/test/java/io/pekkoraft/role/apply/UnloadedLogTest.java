@@ -102,7 +102,7 @@ class UnloadedLogTest {
 
   @Test
   void
-      the_log_grows_three_times_as_much_before_a_snapshot_while_another_member_needs_its_entries() {
+      a_snapshot_is_postponed_while_another_member_needs_the_entries_of_the_log() {
     startWith(1);
     node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 0));
     apply(2, 33);

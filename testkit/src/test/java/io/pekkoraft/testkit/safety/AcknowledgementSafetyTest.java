@@ -28,7 +28,7 @@ class AcknowledgementSafetyTest {
   }
 
   @Test
-  void only_the_oldest_append_is_forgotten() {
+  void the_check_forgets_only_the_oldest_append_when_it_exceeds_its_capacity() {
     safety.accepted("b", new AppendId(2, 0, 0), 9);
     safety.accepted("b", new AppendId(2, 0, 1), 9);
     assertThat(reports).containsExactly("acknowledges entry 9 of an append that ends with 2");

@@ -64,7 +64,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void an_operator_error_during_the_write_names_the_unfinished_directory() {
+  void the_error_for_an_unusable_group_directory_advises_deleting_the_unfinished_target() {
     DirectoryRewrite.Content refused =
         (data, log) -> {
           Files.createFile(target.resolve(DataDirectory.GROUP + "orders"));

@@ -74,7 +74,7 @@ class MergedLogTest {
   }
 
   @Test
-  void a_snapshot_of_an_unknown_group_is_used_if_the_log_beside_it_shares_an_entry_with_ours()
+  void a_snapshot_of_an_unknown_group_is_used_if_its_log_shares_an_entry_with_the_known_log()
       throws IOException {
     Part sharing = part(0, ELECTED);
     Part strange = part(0, DEPOSED);

@@ -93,7 +93,7 @@ class ClusterIncludeTest {
 
   @ParameterizedTest
   @CsvSource({"'', 1", "pekko-raft.downing.stop-after = 45 s, 45"})
-  void a_node_derives_from_its_own_configuration_which_stop_after_an_older_release_would_use(
+  void the_stop_after_time_assumed_for_older_releases_is_one_second_unless_it_is_configured(
       String setting, long seconds) {
     DowningSettings settings = Objects.requireNonNull(DowningSettings.of(load(INCLUDE + setting)));
     assertThat(settings.times().olderStopAfterNanos()).isEqualTo(seconds * 1_000_000_000);

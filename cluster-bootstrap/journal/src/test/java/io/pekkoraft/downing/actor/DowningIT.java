@@ -330,7 +330,7 @@ class DowningIT {
    */
   @Test
   @Tag("extended")
-  void a_node_without_direct_connections_is_downed_before_it_is_quarantined_and_ends() {
+  void without_direct_connections_an_expelled_node_is_downed_before_it_is_quarantined() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(3, INCLUDE);
       nodes.untilIs(State.RUNNING, 0, 1, 2);

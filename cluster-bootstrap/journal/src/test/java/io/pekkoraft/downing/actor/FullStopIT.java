@@ -92,7 +92,7 @@ class FullStopIT {
   }
 
   @Test
-  void two_successive_singleton_hosts_shut_down_without_a_deadlock() {
+  void a_singleton_moves_again_if_it_is_handed_over_to_a_node_that_is_shutting_down() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       String endless =
           EXITING + " = 1 h\npekko.cluster.singleton.min-number-of-hand-over-retries = 3600";
@@ -139,7 +139,7 @@ class FullStopIT {
   }
 
   @Test
-  void after_prepare_for_full_cluster_shutdown_a_node_leaves_without_waiting_for_its_singleton() {
+  void a_node_prepared_for_a_full_cluster_shutdown_leaves_without_waiting_for_its_singleton() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(1, INCLUDE + nodes.members(0) + EXITING + " = 1 h");
       Cluster cluster = Cluster.get(nodes.get(0));

@@ -58,7 +58,7 @@ class RolloutSlipsTest {
   }
 
   @Test
-  void a_node_that_lacks_the_setting_raises_the_journals_version_only_when_it_leads() {
+  void a_node_that_no_longer_disables_journal_version_2_activates_it_only_when_it_leads() {
     String leader = entities.leader();
     String forgotten = cluster.others(leader).get(0);
     restart(forgotten, WITHOUT_HOLD);

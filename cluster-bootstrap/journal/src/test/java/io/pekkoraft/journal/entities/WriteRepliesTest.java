@@ -85,7 +85,7 @@ class WriteRepliesTest {
   }
 
   @Test
-  void with_the_global_order_a_rejection_waits_for_the_write_of_another_entity() {
+  void with_globally_ordered_replies_a_rejection_waits_for_the_write_of_another_entity() {
     try (var entities = start("write-response-global-order = on")) {
       ApplicationCluster cluster = entities.cluster();
       ClassicEntity first = recovered(cluster, "a");

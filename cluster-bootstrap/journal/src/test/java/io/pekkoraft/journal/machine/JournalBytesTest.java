@@ -74,7 +74,7 @@ class JournalBytesTest {
   }
 
   @Test
-  void a_command_has_these_bytes_results_and_effects() throws IOException {
+  void the_encoding_of_a_command_and_of_its_results_and_stored_data_is_stable() throws IOException {
     List<JournalOperation> operations =
         List.of(
             new JournalOperation.Open("a|b", 1),
@@ -101,7 +101,7 @@ class JournalBytesTest {
   }
 
   @Test
-  void version_2_adds_these_bytes() throws IOException {
+  void the_encoding_of_the_additions_in_version_2_is_stable() throws IOException {
     journal.machine.useVersion(2);
     String report = "0d 016e L1 L3e8 01 01 01 ";
     JournalOperation decoded = new JournalOperation.Report("n", 1, 1000, true, 1, 1);
@@ -141,7 +141,7 @@ class JournalBytesTest {
   }
 
   @Test
-  void the_queries_have_these_bytes_and_these_answers_after_a_restore() throws IOException {
+  void the_encoding_of_queries_and_their_answers_is_stable() throws IOException {
     journal.machine.restore(new ByteArrayInputStream(bytes(IMAGE)));
     PageQuery.Window window = new PageQuery.Window(1, 0xfffff, 200);
     String within = "L1 Lfffff c801";

@@ -174,7 +174,7 @@ class MoveStepsTest {
   }
 
   @Test
-  void a_move_that_never_starts_is_given_up_for_another_but_a_slow_move_is_not() {
+  void a_move_is_replaced_by_another_if_it_never_starts_but_not_if_it_is_only_slow() {
     Planner planner = new Planner(1);
     PlacementTable table = planner.plan(TABLE, answering("abcd"), 0);
     assertThat(planner.plan(table, answering("abcd"), 0).move()).hasToString("p from a to d");

@@ -131,7 +131,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void values_are_json_where_jackson_reads_them_and_text_otherwise() {
+  void a_stored_value_is_shown_as_json_if_jackson_can_read_it_and_otherwise_as_text() {
     world.store(
         "Shown|1",
         "shown",
@@ -234,7 +234,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void the_end_offset_is_that_of_the_last_event_and_later_events_follow_it() {
+  void a_query_from_the_end_offset_of_a_tag_returns_only_events_that_were_written_later() {
     assertThat(world.<Offset>admin("b", admin -> admin.endOfTag("end")))
         .isEqualTo(Offset.noOffset());
     List.of(0, 3, 1)

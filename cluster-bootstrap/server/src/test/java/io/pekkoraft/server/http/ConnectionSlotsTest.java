@@ -41,7 +41,7 @@ class ConnectionSlotsTest {
   }
 
   @Test
-  void beyond_the_limit_connections_that_have_sent_no_request_replace_only_each_other() {
+  void an_excess_connection_replaces_the_oldest_excess_one_that_has_sent_no_request() {
     nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
     open(100).requested();
     IntStream.rangeClosed(1, ConnectionSlots.BEYOND).forEach(i -> open(100 + i));

@@ -199,7 +199,7 @@ class LockRouteTest {
   }
 
   @Test
-  void the_newest_version_refuses_a_number_of_permits_that_differs_from_the_holders() {
+  void the_newest_version_refuses_to_acquire_a_held_lock_with_a_different_number_of_permits() {
     node.state.useVersion(node.state.newestVersion());
     acquire("ann");
     curl.type("curl -X POST '/locks/l?owner=bob&ttl=60s&permits=3'  # is held with permits=1");

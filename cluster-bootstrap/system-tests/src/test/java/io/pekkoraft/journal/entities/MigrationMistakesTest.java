@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A wrong or repeated import or export command changes neither the journal nor the database. */
+/** Tests imports and exports that are misconfigured, interrupted or repeated. */
 @Tag("slow")
 class MigrationMistakesTest {
   private final JdbcDatabase database;

@@ -133,7 +133,7 @@ class WalLimitsTest {
 
   /** Pekko's scheduler rejects very long delays. */
   @Test
-  void settings_that_would_need_overlong_timers_are_rejected() {
+  void an_idle_mark_delay_or_a_rewrite_rate_that_is_out_of_range_is_rejected() {
     for (Object wrong : List.of("0 s", "24 h", "300 days")) {
       assertThatThrownBy(() -> settings("idle-mark-delay", wrong))
           .isInstanceOf(IllegalArgumentException.class)

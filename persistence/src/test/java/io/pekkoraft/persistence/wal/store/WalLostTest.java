@@ -82,7 +82,7 @@ class WalLostTest {
   }
 
   @Test
-  void a_loss_is_merely_suspected_for_ids_that_the_log_does_not_know() {
+  void only_ids_that_the_log_does_not_know_are_reported_as_suspected_of_a_loss() {
     LogFixture log = new LogFixture(MemoryStorage.of(damaged()));
     log.run();
     neverUsed(log, "d");
