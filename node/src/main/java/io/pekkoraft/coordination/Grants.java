@@ -381,7 +381,7 @@ public final class Grants {
     } else if (released || !entry.isChained()) {
       propose(new Remove(entry.name(), entry.token()), withheld, proposals);
     }
-    // Otherwise no other session wants the name, so the silent holder keeps it.
+    // In the remaining case, the silent holder keeps its singleton, which no other session wants.
   }
 
   /** Returns the command that assigns an available name, or null if no session wants it. */

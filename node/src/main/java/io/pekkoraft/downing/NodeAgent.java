@@ -97,9 +97,7 @@ public final class NodeAgent {
   private long untilNanos;
 
   /**
-   * The end of the latest lease, even if it arrived too late to be used. The arbiter gives this
-   * node some time to stop its work, and never starts counting that time before this lease has
-   * ended.
+   * The end of the latest lease, even if it arrived too late to be used. The arbiter's countdown to an expulsion never starts before this time, so neither does the node's countdown to stopping its work.
    */
   private long grantedNanos;
 
@@ -115,7 +113,13 @@ public final class NodeAgent {
   private boolean isPatient;
 
   private boolean holdsShards;
+
+  /**
+   * The UIDs of the Cluster members that the arbiter has neither admitted nor expelled, according
+   * to the latest verdict. The next report tells the arbiter their addresses.
+   */
   private List<Long> strangers = List.of();
+
   private long latestEchoNanos;
 
   /** The time since the end of the lease, excluding time in which the process was frozen. */
@@ -152,7 +156,7 @@ public final class NodeAgent {
   private long reconnectedByNanos;
 
   /**
-   * @param logDecides false if the node has another downing provider
+   * @param logDecides true if pekko-raft is the node's downing provider, and false if the node uses another provider
    * @param memberEpoch the epoch of this process's member; 0 if it is unknown or there is no member
    */
   public NodeAgent(
@@ -437,8 +441,7 @@ public final class NodeAgent {
   }
 
   /**
-   * Extends the lease. Handlers may begin for a short time after the lease ends; the arbiter's wait
-   * includes that time.
+   * Extends the lease. After a lease has ended, entities and singletons still get messages for a short time ({@link DowningTimes#openNanos}). This is safe, because the arbiter waits at least that long before it expels the node.
    */
   private void renew(long endNanos, long nowNanos) {
     if (endNanos - grantedNanos > 0) {

@@ -31,9 +31,14 @@ public final class ConductChecks {
     /** Whether the member reports a stalled disk or state machine. */
     boolean hindered;
 
-    // These two fields are set only while the member handles a message.
+    /** The message that the member is handling, or null between messages. */
     @Nullable PeerMessage message;
-    boolean followsOn;
+
+    /**
+     * Whether the current message has caused a role change from follower to follower, as a newer
+     * term does.
+     */
+    boolean stayedFollower;
 
     // for a leader: the commit index that it last sent to each follower in this term
     long toldTerm;
@@ -67,7 +72,7 @@ public final class ConductChecks {
 
   public void roleChanged(SimulatedMember node, RaftStatus.Role from, RaftStatus.Role to) {
     boolean follows = to == RaftStatus.Role.FOLLOWER;
-    watched[node.index()].followsOn = follows && from == to;
+    watched[node.index()].stayedFollower = follows && from == to;
     if (follows && from != to) {
       waitsAgain(node);
     }
@@ -86,7 +91,7 @@ public final class ConductChecks {
 
   void handled(SimulatedMember node) {
     watched[node.index()].message = null;
-    watched[node.index()].followsOn = false;
+    watched[node.index()].stayedFollower = false;
   }
 
   /** Called when a timer is armed or cancelled. */
@@ -97,7 +102,7 @@ public final class ConductChecks {
         node,
         () -> String.valueOf(watched[node.index()].message));
     invariants.check(
-        !(timer == Timeout.ELECTION && watched[node.index()].followsOn),
+        !(timer == Timeout.ELECTION && watched[node.index()].stayedFollower),
         "conduct: a newer term alone restarts no election timer",
         node,
         () -> String.valueOf(watched[node.index()].message));

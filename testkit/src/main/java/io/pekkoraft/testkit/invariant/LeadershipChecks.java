@@ -27,8 +27,8 @@ public final class LeadershipChecks {
   /** The state that these checks track for one member. */
   private static final class Watched {
     long bootNanos;
-    // These fields come from the most recently sent message that this member has accepted from a
-    // leader.
+    // Of the messages that this member has accepted from a leader, these three fields describe the
+    // one with the latest send time.
     long heardTerm;
     long heardSentNanos;
     long heardTransfer;

@@ -248,7 +248,7 @@ public final class ProcessChecks implements NodeObserver {
         simulation.workload().runsApplication(),
         "nobody's results differ, so nobody says so",
         node,
-        () -> index + ", and " + other);
+        () -> "its result at index " + index + " differs from that of " + other);
   }
 
   @Override

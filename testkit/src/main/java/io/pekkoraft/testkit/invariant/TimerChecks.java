@@ -173,7 +173,7 @@ public final class TimerChecks {
                   timer.startedNanos() + Math.max(1, timer.afterNanos()) > now,
                   "I37 a timer is due once the log knows that its time is over",
                   node,
-                  () -> name + " " + timer + " is not due at " + now + " in " + entry));
+                  () -> name + " " + timer + " has not fired by log time " + now + " in " + entry));
     }
   }
 
@@ -192,7 +192,7 @@ public final class TimerChecks {
 
   private void checkDue(SimulatedMember node, Event event, @Nullable Running timer, long now) {
     if (timer == null) {
-      throw invariants.violation(node, "I37 a timer is due once", event + " does not run");
+      throw invariants.violation(node, "I37 a timer is due once", event + ", but no such timer is running");
     }
     boolean byLog = timer.startedNanos() + timer.afterNanos() <= now;
     boolean byTruth =

@@ -56,7 +56,7 @@ public final class Downing {
   private Downing() {}
 
   /**
-   * @param hosted null in a process without a member
+   * @param hosted this process's member of the coordination group, or null if it has none
    */
   public static void start(
       ActorSystem<?> system,

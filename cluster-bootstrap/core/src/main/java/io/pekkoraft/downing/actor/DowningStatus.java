@@ -108,8 +108,7 @@ public final class DowningStatus implements Extension {
   }
 
   /**
-   * @param links describes the broken links; empty unless this process leads and a network cut has
-   *     lasted longer than the setting {@code heal-within}
+   * @param links a description of the broken links if this process leads and a network cut has lasted longer than the setting {@code heal-within}, and otherwise an empty string
    */
   synchronized void cut(String links, boolean isStuck) {
     if (!links.isEmpty() && (!links.equals(brokenLinks) || isStuck != isStuckAtCut)) {

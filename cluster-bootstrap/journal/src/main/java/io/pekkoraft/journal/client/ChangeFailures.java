@@ -32,16 +32,17 @@ final class ChangeFailures {
     }
     String why =
         change.epoch.firstCount() == 0
-            ? "The id was recovered elsewhere. Only one entity may write to an id at a time."
-            : "The id was recovered elsewhere, or the journal was restored after this entity had"
-                + " recovered. Restart the entity or this node.";
+            ? "Another instance of the entity has started and taken over this persistence id. Only"
+                + " one instance may write at a time."
+            : "Another instance of the entity has taken over this persistence id, or the journal was"
+                + " restored while this instance was running. Restart the entity or this node.";
     return of(change, Reason.FENCED, why);
   }
 
   /** Returns the exception for a command that failed as a whole. */
   static JournalRequestException after(PendingChange change, Outcome outcome) {
     if (outcome instanceof Outcome.Committed) {
-      String why = "The members cannot read it. They may run an older release.";
+      String why = "The journal's members cannot decode the request. They may run an older release.";
       return of(change, Reason.INVALID, why);
     } else if (outcome instanceof Outcome.TooLarge limit) {
       String why =
@@ -58,8 +59,8 @@ final class ChangeFailures {
 
   static JournalRequestException epochChanged(PendingChange change) {
     String why =
-        "The journal was recovered, restored or formed again. Recover the entity or read the state"
-            + " on this node, or restart the node.";
+        "The journal was recovered, restored or formed again. Restart the entity, or read its"
+            + " durable state again on this node. Restarting the node also works.";
     return of(change, Reason.EPOCH_CHANGED, why);
   }
 

@@ -48,10 +48,12 @@ final class PendingChange {
 
   private @Nullable LongFunction<JournalOperation> steps;
 
-  /** The operation to send, its {@link JournalOperation#keyBytes}, and its deadline. */
+  /** The encoded operation to send. */
   byte[] operation = {};
 
+  /** The {@link JournalOperation#keyBytes} of {@link #operation}. */
   long keyBytes;
+
   long deadline;
   boolean isAnsweredWithClock;
   boolean isAppend;

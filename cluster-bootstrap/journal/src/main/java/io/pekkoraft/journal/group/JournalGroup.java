@@ -303,7 +303,8 @@ public final class JournalGroup implements SystemService {
         .thenCompose(
             own ->
                 own.ready()
-                    // Ignores the lock of an import, which waits for readiness before it resumes.
+                    // Ignore an import's lock, because an interrupted import can resume only when
+                    // the journal is ready.
                     ? readiness.ofPartitions(true)
                     : CompletableFuture.completedFuture(own));
   }

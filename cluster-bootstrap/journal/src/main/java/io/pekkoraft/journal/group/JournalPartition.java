@@ -301,7 +301,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     if (isPlaced()) {
       startPeriodicTasks();
       boolean isHeld = Objects.requireNonNull(awaited).held().contains(name);
-      return isHeld ? host(RaftGroupSetup::joiningAsLearner) : null; // before placement is known
+      // The placement is not known yet, so start a member only if its data is already here.
+      return isHeld ? host(RaftGroupSetup::joiningAsLearner) : null;
     }
     LocalMember member = host(UnaryOperator.identity());
     if (data.owner().witness()) {

@@ -38,8 +38,7 @@ final class EntityHead {
   long writerCount;
 
   /**
-   * The partition numbers all {@code Open} requests for ids without events. For such an id, this is
-   * the number of its latest {@code Open}. {@link EventTable} uses it to remove the oldest heads
+   * If the id has no events, the serial number of its latest {@code Open}. The partition has one counter for the {@code Open} requests of all such ids. {@link EventTable} uses the number to remove the oldest heads
    * that have no events.
    */
   long emptyOpen;

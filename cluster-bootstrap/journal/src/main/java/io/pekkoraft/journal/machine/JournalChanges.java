@@ -98,7 +98,7 @@ final class JournalChanges {
     if (gaps.isOpen() && now != 0) {
       counters.jump(reports.timeForGap(batch), JUMP_MICROS);
       // A Close operation advances this partition's clock to the time of another partition. The
-      // history that the restore has lost may have advanced the clock in the same way. So the
+      // commands that were lost in the restore may have advanced the clock in the same way. So the
       // offset gap, which covers the offsets of the lost events, must extend to that time too.
       if (!batch.operations().isEmpty()
           && batch.operations().get(0) instanceof JournalOperation.Close close) {

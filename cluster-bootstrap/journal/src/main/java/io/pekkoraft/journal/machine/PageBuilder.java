@@ -17,9 +17,10 @@ final class PageBuilder {
   private final int max;
   private int count;
 
-  /** The position at which the next page begins, and whether this page is the last one. */
+  /** The position at which the next page begins. */
   long next;
 
+  /** Whether this page is the last one. */
   boolean atEnd = true;
 
   PageBuilder(int max, long next) {
