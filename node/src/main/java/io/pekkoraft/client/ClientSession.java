@@ -270,9 +270,9 @@ public final class ClientSession implements RaftSession {
   }
 
   /**
-   * Records the end of the session if the outcome reports it. Returns the outcome, unless it is an
-   * epoch mismatch in a session that has ended. In that case, returns the reason why the session
-   * ended.
+   * Records the end of the session if the outcome reports it. If the session has ended and the
+   * outcome is an epoch mismatch, returns the reason why the session ended. Returns any other
+   * outcome unchanged.
    */
   private Outcome checkSessionEnd(Outcome outcome) {
     if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {

@@ -28,9 +28,9 @@ public final class MemberLookup {
 
   /**
    * The processes whose latest answer listed no members. A leader that answers this way runs
-   * version 0.2.0, whose messages carry no epoch. This set is needed because a message does not
-   * show that it has no epoch: later versions put a hash of the epoch into the high bits of a
-   * counter, and in version 0.2.0 the counter itself grows into those bits on the fourth day of a
+   * version 0.2.0, whose messages carry no epoch. This set is needed because those messages can
+   * look as if they had one. Later versions put a hash of the epoch into the high bits of a
+   * counter. In version 0.2.0, the counter itself grows into those bits on the fourth day of a
    * term.
    */
   private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();

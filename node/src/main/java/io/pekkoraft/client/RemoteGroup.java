@@ -283,9 +283,9 @@ final class RemoteGroup {
   /**
    * Returns whether the view comes from a removed member whose pending requests should be resent
    * elsewhere at once. A removed member reports a commit index but no term. Such a member would
-   * leave the requests unanswered for an election timeout. Only the journal's clients, which are
-   * those that use {@link WeakReads#AT_LEADER}, resend the requests, because all their requests are
-   * idempotent.
+   * leave the requests unanswered for an election timeout. Only the journal's clients resend at
+   * once, because all their requests are idempotent. Those clients are the ones that use {@link
+   * WeakReads#AT_LEADER}.
    */
   boolean abandons(View view) {
     return weakReads == WeakReads.AT_LEADER && view.term() == 0 && view.commitIndex() > 0;

@@ -196,8 +196,8 @@ public final class Listeners implements NodeObserver {
 
   /**
    * Forgets who the leader is when this member's role changes. There are two exceptions. The first
-   * is that this member has become the leader. The second is that it has become a follower, was not
-   * the leader before, and has seen no term after that of the known leader.
+   * is that this member has become the leader. The second is that it has become a follower from a
+   * role other than leader, and has seen no newer term than the known leader's.
    */
   @Override
   public synchronized void roleChanged(Role from, Role to, long term, String reason) {

@@ -161,7 +161,8 @@ final class CopyComparison {
     } else if ((changes.areAllInPlace() && !place.isInRecord())
         || changes.hasChanged(value, ValueClass.shallowHash(value))) {
       // Records and copy-on-write states often refer twice to a mutable object that is never
-      // modified. There, a shared object is therefore reported only after it has changed.
+      // modified. So in a record or such a state, a shared object is reported only after it has
+      // changed.
       differs(
           place,
           "is the same mutable object as %s, and comes back as two".formatted(first.place().path()),

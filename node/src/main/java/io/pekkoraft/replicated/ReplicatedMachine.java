@@ -49,9 +49,9 @@ final class ReplicatedMachine<S>
   private static final int SNAPSHOT_FORMAT = 0xE1;
 
   /**
-   * In a test, the state is checked after commands, to see that it survives a serialization round
-   * trip. If its serialized size is n times this value, it is checked only after about every n-th
-   * command.
+   * Limits how often a test checks that the state survives a serialization round trip. A state
+   * smaller than this is checked after every command, and one of n times this size after about
+   * every n-th command.
    */
   private static final int STRICT_BYTES = 16 * 1024;
 

@@ -170,8 +170,8 @@ public final class NodeState {
   }
 
   /**
-   * Applies an event. Both normal operation and recovery change the persistent state only through
-   * this method.
+   * Applies an event. The persistent state changes only through this method, both in normal
+   * operation and when the log is read at startup.
    *
    * @throws IllegalArgumentException if the event cannot follow this state
    */

@@ -279,7 +279,7 @@ public final class RaftMap<V> {
    * Reads the first page of the entries whose keys start with a prefix. The read is linearizable,
    * and the page shows the map at one point in time.
    *
-   * @param keyPrefix empty for all keys
+   * @param keyPrefix the prefix, or an empty string to include all keys
    */
   public CompletionStage<TypedOutcome<Entries<V>>> entries(String keyPrefix) {
     return entries(keyPrefix, "");
@@ -401,7 +401,7 @@ public final class RaftMap<V> {
    * <p>The revision is assumed to belong to the current epoch. For a revision that was stored or
    * comes from another process, use {@link #watch(String, long, long, Watcher)}.
    *
-   * @param keyPrefix empty for all keys
+   * @param keyPrefix the prefix, or an empty string to include all keys
    * @param after the revision after which to begin, usually {@link Entries#revision}
    * @return an action that cancels the watch. The watcher is not notified of the cancellation
    * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is negative
@@ -431,7 +431,7 @@ public final class RaftMap<V> {
    * settings.watch("").runForeach(update -> update.applyTo(copy), system);
    * }</pre>
    *
-   * @param keyPrefix empty for all keys
+   * @param keyPrefix the prefix, or an empty string to include all keys
    * @throws IllegalArgumentException if no key can have that prefix
    */
   public Source<MapUpdate<V>, NotUsed> watch(String keyPrefix) {

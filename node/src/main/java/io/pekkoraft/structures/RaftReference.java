@@ -76,7 +76,7 @@ public final class RaftReference<V> {
    * Sets the value if the current one equals {@code expected}. Values are compared by their encoded
    * bytes.
    *
-   * @param expected null to set the value only if there is none
+   * @param expected the required current value, or null to require that no value is set
    * @return whether the value was set
    */
   public CompletionStage<TypedOutcome<Boolean>> compareAndSet(@Nullable V expected, V value) {

@@ -92,7 +92,7 @@ public final class Orders {
    *
    * @param steps one step on each line, as a failure report prints them. Each step names a message.
    *     If that message is not held, the step uses a held message that differs only in its receiver
-   *     or its sender. If there is none either, the step waits until the named message is sent
+   *     or its sender. If no such message is held, the step waits until the named message is sent
    * @return all steps, as for {@link #run()}
    * @throws IllegalArgumentException if a step never becomes possible
    */

@@ -164,7 +164,7 @@ public final class Applying {
     return failure.why();
   }
 
-  /** Rejects the request if it would skip a command that is known not to be at fault. */
+  /** Rejects a request to skip the failed command if the failure is known to have another cause. */
   public boolean rejectsSkip(ClientRequest request) {
     return failure.rejectsSkip(request);
   }
@@ -383,7 +383,7 @@ public final class Applying {
 
   /**
    * Resumes from the store if the committed log contains the store's last entry. Stops applying if
-   * the log can never be shown to contain that entry.
+   * that cannot be verified, now or later.
    */
   private void verifyStore(UnprovenStoreException store, NodeState state) {
     SnapshotDescriptor proof = store.proof(state, base);

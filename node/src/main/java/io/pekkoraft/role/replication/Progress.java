@@ -43,7 +43,10 @@ public final class Progress {
    */
   private long agreedIndex;
 
-  /** An index at or before which the results differ, or 0 if no difference is known. */
+  /**
+   * An upper bound on the index of the first result that differs from the leader's, or 0 if no
+   * difference is known.
+   */
   private long differsBy;
 
   private long differsAt;

@@ -142,8 +142,8 @@ public final class Retention {
   }
 
   /**
-   * Returns the lowest index that a snapshot must cover for the log on disk to follow it without a
-   * gap.
+   * Returns the index just before the first entry on disk. A snapshot must cover this index, or
+   * there is a gap between the snapshot and the log.
    */
   long baseIndex() {
     return firstIndex - 1;

@@ -428,8 +428,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * A process raises an alarm if a leader's election timeout differs from its own. This method
-   * returns the election timeout of each leader about which this process has raised that alarm.
+   * Returns the leaders whose election timeout differs from this process's, each with its timeout.
+   * The process has raised an alarm for each of them.
    */
   public Map<NodeId, Long> reportedTimeouts() {
     Subsystems present = runtime;

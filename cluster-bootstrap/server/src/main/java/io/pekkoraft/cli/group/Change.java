@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Change {
   /**
-   * The name that stands for the group if a command changes only one. The output then shows no
+   * The placeholder for the group's name when a command changes only one group. The output then
+   * shows no
    * group name.
    */
   static final String UNNAMED = "";

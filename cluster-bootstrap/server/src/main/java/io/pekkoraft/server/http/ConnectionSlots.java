@@ -39,8 +39,8 @@ final class ConnectionSlots {
     LOCK_WAIT(8);
 
     /**
-     * A request of this kind is refused unless the fraction {@code 1/freePart} of the connection
-     * limit remains available for short requests.
+     * A request of this kind is accepted only if it leaves {@code 1/freePart} of the connection
+     * limit free for short requests.
      */
     private final int freePart;
 

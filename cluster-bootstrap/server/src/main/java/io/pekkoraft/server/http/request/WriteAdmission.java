@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  */
 public final class WriteAdmission {
   /**
-   * While the store is not yet full, a write may take it this many bytes beyond its limit. The
+   * The number of bytes by which the write that fills the store may exceed the store's limit. The
    * margin is enough for one value of the maximum size.
    */
   private static final long OVERDRAFT_BYTES = (2 << 20) + 4096;
