@@ -70,7 +70,7 @@ public final class BackedUpGroups {
   /**
    * Reads only the backups of some groups.
    *
-   * @param wanted the names of the groups; empty for all groups
+   * @param wanted the names of the groups. If none is named, the backups of all groups are read
    */
   @InternalApi
   public static BackedUpGroups of(List<Path> paths, Set<String> wanted, Consumer<String> unusable)

@@ -88,7 +88,7 @@ public final class LostMajority implements AutoCloseable {
   /**
    * Prepares the recovery of selected groups. The others keep their data and their members.
    *
-   * @param groups the names of the groups; empty for all groups
+   * @param groups the names of the groups. If none is named, all groups are recovered
    * @param empties whether the named groups start again without any data
    */
   public static LostMajority of(

@@ -114,7 +114,7 @@ final class RestoreCheck {
     return check;
   }
 
-  /** Returns a future with the reason why no member may start, if there is one. */
+  /** Returns a future with the reason why this node must not start its members. The value is empty if it may start them. */
   CompletableFuture<Optional<String>> refusal() {
     return refusal;
   }

@@ -77,8 +77,7 @@ public final class RaftMetrics {
 
   /**
    * The groups that {@link PekkoRaft#group} has returned at least once since their member last
-   * started. If that method does not return a group, the group counts as deleted only if it is in
-   * this set. Any other group may just be starting, because a member can start shortly before
+   * started. When that method stops returning one of these groups, the group has been deleted. A group that it has never returned may just be starting, because a member can start shortly before
    * {@code PekkoRaft} knows its group.
    */
   private final Set<String> hosted = new HashSet<>();

@@ -79,7 +79,7 @@ public final class DirectoryStorage implements Storage {
 
   private static Path realPath(Path directory) throws IOException {
     Path absolute = directory.toAbsolutePath().normalize();
-    LinkRefusedException.require(absolute);
+    LinkRefusedException.throwIfLink(absolute);
     return absolute.toRealPath();
   }
 
@@ -103,7 +103,7 @@ public final class DirectoryStorage implements Storage {
   }
 
   static void createDirectory(Path directory, Flush flush) throws IOException {
-    LinkRefusedException.require(directory);
+    LinkRefusedException.throwIfLink(directory);
     if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
       if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
         throw new FileSystemException(directory.toString(), null, "is a file, not a directory");
@@ -162,7 +162,7 @@ public final class DirectoryStorage implements Storage {
     }
     List<String> names = new ArrayList<>();
     for (Path file : files) {
-      LinkRefusedException.require(file);
+      LinkRefusedException.throwIfLink(file);
       if (isFile(file) && !file.endsWith(DirectoryLock.FILE_NAME)) {
         names.add(file.getFileName().toString());
       }

@@ -21,7 +21,7 @@ public final class LinkRefusedException extends IOException {
   }
 
   /** Throws this exception if the path is a symbolic link. */
-  static void require(Path path) throws IOException {
+  static void throwIfLink(Path path) throws IOException {
     if (Files.isSymbolicLink(path)) {
       throw new LinkRefusedException(path, Files.readSymbolicLink(path));
     }

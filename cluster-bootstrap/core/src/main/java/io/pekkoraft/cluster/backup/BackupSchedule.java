@@ -387,8 +387,8 @@ public final class BackupSchedule {
       }
       if (!other.equals(own) && !other.isReplacedBy(own)) {
         throw new IOException(
-            "it has backups of another group of this name, such as %s; this group is %s. If this group was formed or started by mistake, stop it and restore those backups. Otherwise move them to another directory"
-                .formatted(backup, own));
+            "the running group is %s, but the directory has backups of another group of this name, such as %s. If the running group was formed or started by mistake, stop it and restore those backups. Otherwise move them to another directory"
+                .formatted(own, backup));
       }
       if (!other.equals(own) && warning == null) {
         warning =

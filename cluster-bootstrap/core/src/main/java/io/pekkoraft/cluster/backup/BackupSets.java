@@ -120,13 +120,10 @@ public final class BackupSets {
   }
 
   /**
-   * Rejects a directory that holds backups of another cluster, of another journal, or from a later
-   * epoch of a running group. Otherwise a restore would mistake the new set for a newer version of
-   * those backups.
+   * Checks that the running groups continue the history of the backups in this directory, because a restore would treat the next set as a newer version of those backups. The check fails if a backup belongs to another cluster, or is foreign to a running group (see {@code isForeign}).
    *
    * @param present the running groups, by name
-   * @param partitions the groups whose existing backups are compared with the running group; empty
-   *     to check all groups
+   * @param partitions the names of the journal's partitions. Only these groups are checked for foreign backups. If there are no partitions, all groups are checked
    */
   public void requireSameHistory(Map<String, GroupIdentity> present, Set<String> partitions)
       throws IOException {
@@ -149,13 +146,13 @@ public final class BackupSets {
       if ((partitions.isEmpty() || partitions.contains(other.group()))
           && isForeign(other, present)) {
         throw new IOException(
-            "it has backups of another group of this name, such as %s in %s; this group is %s. If this group was formed or started by mistake, stop it and restore those backups. Otherwise move them to another directory"
-                .formatted(other, each.getValue(), present.get(other.group())));
+            "the running group is %s, but the directory has backups of another group of this name, such as %s in %s. If the running group was formed or started by mistake, stop it and restore those backups. Otherwise move them to another directory"
+                .formatted(present.get(other.group()), other, each.getValue()));
       }
     }
   }
 
-  /** Whether the running group of this name is neither the stored group nor its successor. */
+  /** Whether a backed-up group has the name of a running group, but is neither that group nor one of its predecessors. It was then formed separately, or comes from a later restore or recovery. */
   private static boolean isForeign(GroupIdentity stored, Map<String, GroupIdentity> present) {
     GroupIdentity own = present.get(stored.group());
     return own != null && !stored.equals(own) && !stored.isReplacedBy(own);
@@ -183,7 +180,7 @@ public final class BackupSets {
         if (isForeign(entry.group(), present) && spared.add(entry.group())) {
           isSpared = true;
           warnings.add(
-              "%s has the last backup of another group named '%s'. Restore that group, or move the set to another directory"
+              "%s has the last backup of a group '%s' whose history differs from that of the running group with the same name. Restore that backup, or move the set to another directory"
                   .formatted(set.directory(), entry.group().group()));
         }
       }

@@ -42,7 +42,7 @@ public final class ChosenBackups {
   /**
    * See {@link io.pekkoraft.cluster.BackedUpGroups#of}.
    *
-   * @param wanted the names of the groups; empty for all
+   * @param wanted the names of the groups. If none is named, all groups are selected
    */
   public static ChosenBackups of(List<Path> paths, Set<String> wanted, Consumer<String> unusable)
       throws IOException {
@@ -90,7 +90,7 @@ public final class ChosenBackups {
     ChosenBackups found = new ChosenBackups(groups, sets, !wanted.isEmpty());
     if (sets.isEmpty() && paths.stream().anyMatch(Files::isDirectory) && found.mixesHistories()) {
       throw OperatorException.refused(
-          "the newest backups of the journal's partitions are from before and after a restore or a recovery: %s. Name files of one history"
+          "the newest backups of the journal's partitions are from before and after a restore or a recovery: %s. Name files that are all from before it, or all from after it"
               .formatted(found.partitions()));
     }
     return found;

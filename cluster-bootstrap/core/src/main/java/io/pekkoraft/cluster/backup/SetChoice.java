@@ -36,7 +36,7 @@ public final class SetChoice {
    * in it. A set is complete if it has all partitions of the journal, and finished once its
    * manifest is written. The result is empty if the directory contains no finished set.
    *
-   * @param groups the groups whose backups are needed; empty for all groups
+   * @param groups the groups whose backups are needed. If none is named, all are needed
    * @param passedOver receives the reason whenever a set is skipped
    * @throws OperatorException if no set is usable, or if the choice is ambiguous
    */

@@ -96,7 +96,7 @@ public final class DirectoryRewrite {
     long usable = Files.getFileStore(existing).getUsableSpace();
     if (usable < bytes) {
       throw OperatorException.refused(
-          "states and log take %d bytes, and the disk of %s has %d left: free some space, or name"
+          "the new data needs %d bytes, but the disk of %s has %d left: free some space, or name"
                   .formatted(bytes, existing, usable)
               + " another directory");
     }

@@ -343,9 +343,9 @@ public final class BootstrapDecider {
         + id
         + "' has another data directory (incarnation "
         + hex(incarnation)
-        + ") than the one that was promised "
+        + ") than the one in the proposal to form "
         + proposal.group()
-        + ": put that one back. If no member has formed the group, you can start over instead: stop"
+        + ": put the old one back. If no member has formed the group, you can start over instead: stop"
         + " the group in each founder, call PekkoRaft.delete for it, and start it again. Empty the"
         + " data directories only if they hold no other group";
   }

@@ -152,11 +152,9 @@ final class MemberDiscovery {
   }
 
   /**
-   * If this member leads a recovered group, returns the addresses of the nodes that are not its
-   * members, although the settings list them or the proposal {@linkplain Proposal#invites invites}
-   * them. These nodes must be told of the recovery, because they never ask for the members while
+   * If this member leads a recovered group, returns the addresses of the non-members that are listed in the settings or {@linkplain Proposal#invites invited} by the proposal. These nodes must be told of the recovery, because they never ask for the members while
    * they still form a majority of the old group. No other node is told, so that a test restore with
-   * a different member list cannot stop the original group.
+   * a different member list cannot stop the group that was backed up.
    */
   private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;
@@ -180,7 +178,7 @@ final class MemberDiscovery {
   /**
    * Announces the group to the node that founded it alone, without waiting for the {@code Pacer},
    * which makes the groups take turns to send requests. If that founder has lost its disk, it forms
-   * a second group. It must learn of the original group within an election timeout, or it will
+   * a second group. It must learn of this member's group within an election timeout, or it will
    * confirm writes that are later lost.
    */
   private void tellSoleFounder(FormationState state) {
@@ -251,7 +249,7 @@ final class MemberDiscovery {
 
   void onLeaderChanged(FormationState state, LeaderChanged now) {
     leader = now.leader();
-    // Only a recovery or restore raises the term that far.
+    // Only a recovery or restore raises the term to GroupIdentity.TERMS or above.
     leadsRecoveredGroup =
         settings.identity().node().equals(leader) && now.term() >= GroupIdentity.TERMS;
     if (leader != null) {

@@ -39,7 +39,7 @@ import org.apache.pekko.annotation.InternalApi;
  * the log and the data directory contain no trace of the group.
  *
  * <p>With {@code join}, a removed member that starts on an empty disk is admitted again, because it
- * looks like a new machine with that name.
+ * looks like a new machine with the same node id.
  */
 @InternalApi
 public final class StartRule {

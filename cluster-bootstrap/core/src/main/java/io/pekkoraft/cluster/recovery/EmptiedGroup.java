@@ -63,7 +63,7 @@ public final class EmptiedGroup {
   }
 
   /**
-   * Rejects data from a group of this name that was formed independently of {@code newest}. That
+   * Rejects data from a group that has the same name as {@code newest}, but was formed separately. That
    * group may still be intact, and its members would not accept the new, empty group as its
    * replacement.
    */

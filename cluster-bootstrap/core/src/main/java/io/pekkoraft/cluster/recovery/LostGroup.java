@@ -34,8 +34,7 @@ public final class LostGroup {
   private final Part best;
 
   /**
-   * The state of the newest intact log. That is usually the log in {@link #best}. It is a newer log
-   * if that log cannot be used for the recovery because it depends on another node's store.
+   * The state of the newest intact log. That is usually the log in {@link #best}. The two differ if the newest log depends on a store that this recovery does not use.
    */
   private final NodeState latest;
 

@@ -26,8 +26,7 @@ import java.util.List;
  * Writes groups from their backups into a new data directory.
  *
  * <p>A group that is restored under another cluster name gets an incarnation that is unrelated to
- * that of the original group. Clients do not know the cluster name, so they would otherwise assume
- * that the copy has replaced the original group.
+ * the one in its backup. Clients do not know the cluster name, so they would otherwise assume that the copy has replaced the group that was backed up.
  */
 public final class RestoredGroups {
   private RestoredGroups() {}

@@ -118,7 +118,7 @@ public final class Survivor implements AutoCloseable {
      */
     Part withoutStore() {
       String why =
-          "its state is in a store of its own, and another node's store is used. A store outside"
+          "its log depends on its own store, but the recovery uses another node's. A store outside"
               + " the data directory counts only if its node is named first";
       return needsStore() && defect == null
           ? new Part(
