@@ -69,7 +69,7 @@ public final class ChosenBackups {
     for (String group : wanted) {
       if (!groups.containsKey(group)) {
         throw OperatorException.refused(
-            "there is no whole backup of '%s' in %s".formatted(group, paths));
+            "there is no intact backup of '%s' in %s".formatted(group, paths));
       }
     }
     groups.keySet().removeIf(group -> !wanted.isEmpty() && !wanted.contains(group));
@@ -78,13 +78,13 @@ public final class ChosenBackups {
     if (clusters.size() != 1) {
       throw OperatorException.refused(
           clusters.isEmpty()
-              ? "there is no whole backup (*" + StoredBackup.SUFFIX + ") in " + paths
+              ? "there is no intact backup (*" + StoredBackup.SUFFIX + ") in " + paths
               : "these are backups of several clusters: " + clusters);
     }
     List<String> missing = missingPartitions(groups);
     if (!missing.isEmpty() && wanted.isEmpty() && paths.stream().anyMatch(Files::isDirectory)) {
       throw OperatorException.refused(
-          "there is no whole backup of the partitions %s, whose entities would have no history. To restore without these partitions, name the files of the other groups"
+          "there is no intact backup of the partitions %s, whose entities would have no history. To restore without these partitions, name the files of the other groups"
               .formatted(missing));
     }
     ChosenBackups found = new ChosenBackups(groups, sets, !wanted.isEmpty());

@@ -70,12 +70,12 @@ final class FileChoice {
       Optional<StoredBackup> intact = firstIntact(candidates, unusable);
       if (intact.isEmpty() && candidates.size() < ofName.size()) {
         throw OperatorException.refused(
-            "no backup of %s in %s is whole. To go back to an earlier epoch, name its file"
+            "no backup of %s in %s is intact. To go back to an earlier epoch, name its file"
                 .formatted(candidates.get(0).group(), directory));
       }
       if (intact.isEmpty() && FileList.isList(candidates.get(0).header().contentHash())) {
         throw OperatorException.refused(
-            "no backup of %s in %s is whole. Incremental backups need their *.files directories. To restore without this group, name the files of the other groups"
+            "no backup of %s in %s is intact. Incremental backups need their *.files directories. To restore without this group, name the files of the other groups"
                 .formatted(candidates.get(0).group(), directory));
       }
       intact.ifPresent(newest::add);

@@ -253,7 +253,7 @@ class BackupTest {
     assertThat(restore(0, backups, "--into", directory.resolve("b"), "--id", "b"))
         .contains("passed over: " + newest, "counter-20241004T010000Z.backup");
     assertThat(restore(1, directory.resolve("a"), "--into", directory.resolve("c"), "--id", "c"))
-        .contains("there is no whole backup");
+        .contains("there is no intact backup");
     assertThat(restore(2, backups, "--into", directory.resolve("c"))).contains("--id");
     assertThat(directory.resolve("c")).doesNotExist();
   }
