@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An active client is notified in each round, unless polls are being throttled. A resting (idle)
  * client is notified once every {@link #IDLE_ROUNDS} rounds. With {@code pekko-raft.sleep.clients},
  * that interval is multiplied by the number of resting clients, but never exceeds {@link
- * #SLEEP_ROUNDS} rounds. When a
- * member's process disconnects or reconnects, all resting clients poll, because the process may
- * have been replaced.
+ * #SLEEP_ROUNDS} rounds. When a member's process disconnects or reconnects, all resting clients
+ * poll, because the process may have been replaced.
  */
 final class PollTimer {
   /**

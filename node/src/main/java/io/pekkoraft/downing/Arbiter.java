@@ -158,7 +158,8 @@ public final class Arbiter {
   }
 
   /**
-   * Bars a node of another epoch. Once it is expelled, this epoch's nodes can down it if they are in the same Cluster. A node that this group never admitted is barred only after {@code
+   * Bars a node of another epoch. Once it is expelled, this epoch's nodes can down it if they are
+   * in the same Cluster. A node that this group never admitted is barred only after {@code
    * heal-within}, because this group may be the obsolete one. Healthy nodes may report to an
    * obsolete group for a short time, while their own group elects a leader.
    */

@@ -97,7 +97,9 @@ public final class NodeAgent {
   private long untilNanos;
 
   /**
-   * The end of the latest lease, even if it arrived too late to be used. The arbiter's countdown to an expulsion never starts before this time, so neither does the node's countdown to stopping its work.
+   * The end of the latest lease, even if it arrived too late to be used. The arbiter's countdown to
+   * an expulsion never starts before this time, so neither does the node's countdown to stopping
+   * its work.
    */
   private long grantedNanos;
 
@@ -156,7 +158,8 @@ public final class NodeAgent {
   private long reconnectedByNanos;
 
   /**
-   * @param logDecides true if pekko-raft is the node's downing provider, and false if the node uses another provider
+   * @param logDecides true if pekko-raft is the node's downing provider, and false if the node uses
+   *     another provider
    * @param memberEpoch the epoch of this process's member; 0 if it is unknown or there is no member
    */
   public NodeAgent(
@@ -441,7 +444,9 @@ public final class NodeAgent {
   }
 
   /**
-   * Extends the lease. After a lease has ended, entities and singletons still get messages for a short time ({@link DowningTimes#openNanos}). This is safe, because the arbiter waits at least that long before it expels the node.
+   * Extends the lease. After a lease has ended, entities and singletons still get messages for a
+   * short time ({@link DowningTimes#openNanos}). This is safe, because the arbiter waits at least
+   * that long before it expels the node.
    */
   private void renew(long endNanos, long nowNanos) {
     if (endNanos - grantedNanos > 0) {

@@ -76,8 +76,8 @@ public final class RaftNode {
 
   /**
    * Starts a member without waiting for it to read its log. While it reads the log, and whenever
-   * there is no
-   * leader, requests are rejected with a reason. If this method throws, nothing is left running.
+   * there is no leader, requests are rejected with a reason. If this method throws, nothing is left
+   * running.
    *
    * @param system the actor system, whose Artery address must be this member's address in {@code
    *     settings.members()}

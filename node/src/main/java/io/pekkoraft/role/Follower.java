@@ -166,10 +166,9 @@ public final class Follower extends Role {
   }
 
   /**
-   * Raises the commit index. In a group whose followers serve readers, the leader sends a
-   * heartbeat within one scheduler tick of each commit. In such a group, this follower may delay
-   * applying entries that no local request waits for. It applies them together when that heartbeat
-   * arrives.
+   * Raises the commit index. In a group whose followers serve readers, the leader sends a heartbeat
+   * within one scheduler tick of each commit. In such a group, this follower may delay applying
+   * entries that no local request waits for. It applies them together when that heartbeat arrives.
    */
   private void commitAfterAppend(long index) {
     if (node.settings().policy().isReadAtFollowers()

@@ -7,14 +7,17 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Identifies the group that a message or a log belongs to.
  *
- * <p>A group's <em>incarnation</em> and its <em>epoch</em> are two names for the same number. A {@link Member}'s incarnation is a different number, which identifies a data directory.
+ * <p>A group's <em>incarnation</em> and its <em>epoch</em> are two names for the same number. A
+ * {@link Member}'s incarnation is a different number, which identifies a data directory.
  *
- * <p>Recovering a group that has lost its majority, or restoring it from a backup under the same cluster name, creates a <em>successor</em>: a new group that replaces the old one.
+ * <p>Recovering a group that has lost its majority, or restoring it from a backup under the same
+ * cluster name, creates a <em>successor</em>: a new group that replaces the old one.
  *
  * @param cluster the name of the cluster
  * @param group the name of the group within the cluster
  * @param incarnation a random number that was drawn when the group was formed, so that a group that
- *     is formed again under the same names is a different group. In a successor, the lower 32 bits stay the same, and the upper 32 bits increase to encode the time of the recovery or restore
+ *     is formed again under the same names is a different group. In a successor, the lower 32 bits
+ *     stay the same, and the upper 32 bits increase to encode the time of the recovery or restore
  */
 @StableApi
 public record GroupIdentity(String cluster, String group, long incarnation) {
@@ -34,7 +37,9 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
 
   /**
    * The Unix time (January 2038) at which the encoded creation time wraps around. From then on, one
-   * extra {@link #PERIOD} is added to the upper 32 bits of a group's first successor. Otherwise a successor created after the wrap-around would seem older than one created from the same group before it.
+   * extra {@link #PERIOD} is added to the upper 32 bits of a group's first successor. Otherwise a
+   * successor created after the wrap-around would seem older than one created from the same group
+   * before it.
    */
   private static final long NEXT_PERIOD_BEGINS = 4 * PERIOD;
 
@@ -63,10 +68,13 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns the identity of a new successor of this group. A group can have several successors, for example if one backup is restored twice. The new successor also replaces those that were created in an earlier second.
+   * Returns the identity of a new successor of this group. A group can have several successors, for
+   * example if one backup is restored twice. The new successor also replaces those that were
+   * created in an earlier second.
    *
    * @param time when the new group begins
-   * @param isFirst true if this group is not itself a successor, so its incarnation is entirely random and encodes no time
+   * @param isFirst true if this group is not itself a successor, so its incarnation is entirely
+   *     random and encodes no time
    */
   @InternalApi
   public GroupIdentity successor(Instant time, boolean isFirst) {
@@ -85,7 +93,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns a number that is equal for all groups created by the same restore or recovery. It is meaningful only for a successor.
+   * Returns a number that is equal for all groups created by the same restore or recovery. It is
+   * meaningful only for a successor.
    */
   @InternalApi
   public long beginning() {
@@ -95,7 +104,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   /**
    * Returns the incarnation for a copy of a group in a cluster with another name. The lower 32 bits
    * change, so clients do not mistake the copy for a successor. The result must be deterministic,
-   * because the journal's restored placement table still lists the incarnations from the source cluster, and the journal translates them with this method.
+   * because the journal's restored placement table still lists the incarnations from the source
+   * cluster, and the journal translates them with this method.
    */
   @InternalApi
   public static long copiedTo(String cluster, long incarnation) {

@@ -114,7 +114,10 @@ final class RestoreCheck {
     return check;
   }
 
-  /** Returns a future with the reason why this node must not start its members. The value is empty if it may start them. */
+  /**
+   * Returns a future with the reason why this node must not start its members. The value is empty
+   * if it may start them.
+   */
   CompletableFuture<Optional<String>> refusal() {
     return refusal;
   }

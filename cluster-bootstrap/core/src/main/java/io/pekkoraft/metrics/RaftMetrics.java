@@ -77,8 +77,9 @@ public final class RaftMetrics {
 
   /**
    * The groups that {@link PekkoRaft#group} has returned at least once since their member last
-   * started. When that method stops returning one of these groups, the group has been deleted. A group that it has never returned may just be starting, because a member can start shortly before
-   * {@code PekkoRaft} knows its group.
+   * started. When that method stops returning one of these groups, the group has been deleted. A
+   * group that it has never returned may just be starting, because a member can start shortly
+   * before {@code PekkoRaft} knows its group.
    */
   private final Set<String> hosted = new HashSet<>();
 

@@ -74,7 +74,8 @@ class NewcomerWithoutEpochsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"epochs", "key-limit"})
-  void a_newcomer_becomes_a_voter_only_if_it_supports_the_features_that_the_log_uses(String feature) {
+  void a_newcomer_becomes_a_voter_only_if_it_supports_the_features_that_the_log_uses(
+      String feature) {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> PekkoRaft.get(system).start(GROUP, new Mails()))
             .config("include classpath(\"pekko-raft-application.conf\")")

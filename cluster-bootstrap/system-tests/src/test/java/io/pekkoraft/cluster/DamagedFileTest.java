@@ -205,7 +205,8 @@ class DamagedFileTest {
   @Tag("sweep")
   @ParameterizedTest
   @EnumSource
-  void a_readmitted_member_votes_again_after_one_of_its_files_is_damaged(Damage damage) throws IOException {
+  void a_readmitted_member_votes_again_after_one_of_its_files_is_damaged(Damage damage)
+      throws IOException {
     damageEachFile(
         damage,
         cluster -> {

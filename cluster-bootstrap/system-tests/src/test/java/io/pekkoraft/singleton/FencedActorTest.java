@@ -260,8 +260,7 @@ class FencedActorTest {
   }
 
   @Test
-  void
-      actors_that_start_together_share_token_requests_and_leave_no_lease_held() {
+  void actors_that_start_together_share_token_requests_and_leave_no_lease_held() {
     start("");
     for (int i = 0; i < 500; i++) {
       spawn("b", system -> recordingItsToken());

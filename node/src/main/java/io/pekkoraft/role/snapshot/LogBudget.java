@@ -108,8 +108,8 @@ public final class LogBudget {
 
   /**
    * Returns whether the log is full. Unlike {@link #hasRoom}, this also counts the unloaded bytes
-   * above the hard limit on disk. The log can pass that limit on a member that has stopped
-   * applying entries.
+   * above the hard limit on disk. The log can pass that limit on a member that has stopped applying
+   * entries.
    */
   boolean isExceeded() {
     return !hasRoom()

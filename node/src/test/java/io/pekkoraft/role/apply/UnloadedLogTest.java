@@ -101,8 +101,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void
-      a_snapshot_is_postponed_while_another_member_needs_the_entries_of_the_log() {
+  void a_snapshot_is_postponed_while_another_member_needs_the_entries_of_the_log() {
     startWith(1);
     node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 0));
     apply(2, 33);

@@ -192,7 +192,8 @@ public final class TimerChecks {
 
   private void checkDue(SimulatedMember node, Event event, @Nullable Running timer, long now) {
     if (timer == null) {
-      throw invariants.violation(node, "I37 a timer is due once", event + ", but no such timer is running");
+      throw invariants.violation(
+          node, "I37 a timer is due once", event + ", but no such timer is running");
     }
     boolean byLog = timer.startedNanos() + timer.afterNanos() <= now;
     boolean byTruth =

@@ -73,7 +73,8 @@ public final class CommitSafety<M> {
 
   /**
    * Checks that a member's snapshot index and applied index do not exceed its commit index, and
-   * that the commit index is within its log.
+   * that the commit index is within its log. Despite the title of the invariant, the snapshot index
+   * may exceed the applied index until the state machine has restored the snapshot.
    */
   public void indexes(M member, long snapshot, long applied, long commit, long last) {
     if (snapshot > commit || applied > commit || commit > last) {

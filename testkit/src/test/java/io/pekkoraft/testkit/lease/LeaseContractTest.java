@@ -34,7 +34,8 @@ class LeaseContractTest {
     "REFUSES_ITS_OWNER, its_owner_gets_it_again",
     "CANNOT_BE_HAD_AGAIN, a_lost_lease_can_be_had_again",
   })
-  void each_faulty_lease_fails_the_contract_test_that_covers_its_fault(Fault fault, String test) throws Exception {
+  void each_faulty_lease_fails_the_contract_test_that_covers_its_fault(Fault fault, String test)
+      throws Exception {
     assertThat(broken(fault, LeaseContract.class.getMethod(test))).isNotEmpty();
   }
 

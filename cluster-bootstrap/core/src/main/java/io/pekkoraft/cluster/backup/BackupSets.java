@@ -120,10 +120,13 @@ public final class BackupSets {
   }
 
   /**
-   * Checks that the running groups continue the history of the backups in this directory, because a restore would treat the next set as a newer version of those backups. The check fails if a backup belongs to another cluster, or is foreign to a running group (see {@code isForeign}).
+   * Checks that the running groups continue the history of the backups in this directory, because a
+   * restore would treat the next set as a newer version of those backups. The check fails if a
+   * backup belongs to another cluster, or is foreign to a running group (see {@code isForeign}).
    *
    * @param present the running groups, by name
-   * @param partitions the names of the journal's partitions. Only these groups are checked for foreign backups. If there are no partitions, all groups are checked
+   * @param partitions the names of the journal's partitions. Only these groups are checked for
+   *     foreign backups. If there are no partitions, all groups are checked
    */
   public void requireSameHistory(Map<String, GroupIdentity> present, Set<String> partitions)
       throws IOException {
@@ -152,7 +155,10 @@ public final class BackupSets {
     }
   }
 
-  /** Whether a backed-up group has the name of a running group, but is neither that group nor one of its predecessors. It was then formed separately, or comes from a later restore or recovery. */
+  /**
+   * Whether a backed-up group has the name of a running group, but is neither that group nor one of
+   * its predecessors. It was then formed separately, or comes from a later restore or recovery.
+   */
   private static boolean isForeign(GroupIdentity stored, Map<String, GroupIdentity> present) {
     GroupIdentity own = present.get(stored.group());
     return own != null && !stored.equals(own) && !stored.isReplacedBy(own);

@@ -29,9 +29,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the scheduled backup sets of an application that uses the journal. Only one process writes
- * them: the process that leads the journal's first partition. If that partition has no leader, the leader of the next partition that has one writes them. The time of the last set is read from the backup directory.
- * The schedule checks periodically whether a set is due. Each check also asks the processes for
- * their groups, to verify that the last set belongs to the running journal.
+ * them: the process that leads the journal's first partition. If that partition has no leader, the
+ * leader of the next partition that has one writes them. The time of the last set is read from the
+ * backup directory. The schedule checks periodically whether a set is due. Each check also asks the
+ * processes for their groups, to verify that the last set belongs to the running journal.
  */
 final class SetSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);

@@ -6,7 +6,8 @@ import java.time.Duration;
  * The settings for finding the addresses of members.
  *
  * @param askInterval how often a process is asked for its node id, until it answers
- * @param clusterRole only Cluster nodes with this role are asked for their node id. If the role is empty, all nodes are asked
+ * @param clusterRole only Cluster nodes with this role are asked for their node id. If the role is
+ *     empty, all nodes are asked
  */
 public record AddressSettings(
     From from, Duration askInterval, Discovery discovery, String clusterRole) {

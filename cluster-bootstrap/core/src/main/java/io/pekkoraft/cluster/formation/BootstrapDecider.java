@@ -345,9 +345,9 @@ public final class BootstrapDecider {
         + hex(incarnation)
         + ") than the one in the proposal to form "
         + proposal.group()
-        + ": put the old one back. If no member has formed the group, you can start over instead: stop"
-        + " the group in each founder, call PekkoRaft.delete for it, and start it again. Empty the"
-        + " data directories only if they hold no other group";
+        + ": put the old one back. If no member has formed the group, you can start over instead:"
+        + " stop the group in each founder, call PekkoRaft.delete for it, and start it again. Empty"
+        + " the data directories only if they hold no other group";
   }
 
   private String difference(Statement statement) {

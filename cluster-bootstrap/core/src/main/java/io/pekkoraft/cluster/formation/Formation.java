@@ -99,7 +99,8 @@ public final class Formation {
    * @param journalPlugin the configuration path of the plugin that stores the actor's events and
    *     the member's log
    * @param askAgainAfter the interval between two rounds of requests
-   * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member with the same node id has used the journal plugin
+   * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member
+   *     with the same node id has used the journal plugin
    * @param hasNamedFounders true if the application has named the founders in its code. The address
    *     book may then lack some of them
    * @param takesTurns true if the group's start and its requests must wait in a queue with those of

@@ -152,9 +152,11 @@ final class MemberDiscovery {
   }
 
   /**
-   * If this member leads a recovered group, returns the addresses of the non-members that are listed in the settings or {@linkplain Proposal#invites invited} by the proposal. These nodes must be told of the recovery, because they never ask for the members while
-   * they still form a majority of the old group. No other node is told, so that a test restore with
-   * a different member list cannot stop the group that was backed up.
+   * If this member leads a recovered group, returns the addresses of the non-members that are
+   * listed in the settings or {@linkplain Proposal#invites invited} by the proposal. These nodes
+   * must be told of the recovery, because they never ask for the members while they still form a
+   * majority of the old group. No other node is told, so that a test restore with a different
+   * member list cannot stop the group that was backed up.
    */
   private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;

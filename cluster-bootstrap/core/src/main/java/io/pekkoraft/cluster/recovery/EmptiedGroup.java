@@ -63,8 +63,8 @@ public final class EmptiedGroup {
   }
 
   /**
-   * Rejects data from a group that has the same name as {@code newest}, but was formed separately. That
-   * group may still be intact, and its members would not accept the new, empty group as its
+   * Rejects data from a group that has the same name as {@code newest}, but was formed separately.
+   * That group may still be intact, and its members would not accept the new, empty group as its
    * replacement.
    */
   private void requireOneFormation(GroupIdentity newest) {

@@ -34,7 +34,8 @@ public final class LostGroup {
   private final Part best;
 
   /**
-   * The state of the newest intact log. That is usually the log in {@link #best}. The two differ if the newest log depends on a store that this recovery does not use.
+   * The state of the newest intact log. That is usually the log in {@link #best}. The two differ if
+   * the newest log depends on a store that this recovery does not use.
    */
   private final NodeState latest;
 

@@ -26,7 +26,8 @@ import java.util.List;
  * Writes groups from their backups into a new data directory.
  *
  * <p>A group that is restored under another cluster name gets an incarnation that is unrelated to
- * the one in its backup. Clients do not know the cluster name, so they would otherwise assume that the copy has replaced the group that was backed up.
+ * the one in its backup. Clients do not know the cluster name, so they would otherwise assume that
+ * the copy has replaced the group that was backed up.
  */
 public final class RestoredGroups {
   private RestoredGroups() {}

@@ -88,7 +88,8 @@ public sealed interface RemoteQuestion {
    * Asks whether the process's members could form these groups. The request can also permit those
    * members to form the groups.
    *
-   * @param groups the group names. An empty list selects every group that is meant to have a member in each process
+   * @param groups the group names. An empty list selects every group that is meant to have a member
+   *     in each process
    * @param permitted the founders that may now form a group, by group name
    */
   record Founding(List<String> groups, Map<String, Configuration> permitted)
@@ -97,7 +98,8 @@ public sealed interface RemoteQuestion {
   /**
    * Asks the process to form these groups on the members that its configuration lists.
    *
-   * @param groups the group names. If the list is empty, the process forms nothing, and only reports which groups it could form
+   * @param groups the group names. If the list is empty, the process forms nothing, and only
+   *     reports which groups it could form
    */
   record Init(List<String> groups, Duration timeout) implements RemoteQuestion {}
 

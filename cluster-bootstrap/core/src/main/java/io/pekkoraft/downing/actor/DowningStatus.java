@@ -108,7 +108,8 @@ public final class DowningStatus implements Extension {
   }
 
   /**
-   * @param links a description of the broken links if this process leads and a network cut has lasted longer than the setting {@code heal-within}, and otherwise an empty string
+   * @param links a description of the broken links if this process leads and a network cut has
+   *     lasted longer than the setting {@code heal-within}, and otherwise an empty string
    */
   synchronized void cut(String links, boolean isStuck) {
     if (!links.isEmpty() && (!links.equals(brokenLinks) || isStuck != isStuckAtCut)) {

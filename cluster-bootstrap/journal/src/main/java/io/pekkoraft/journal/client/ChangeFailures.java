@@ -34,15 +34,17 @@ final class ChangeFailures {
         change.epoch.firstCount() == 0
             ? "Another instance of the entity has started and taken over this persistence id. Only"
                 + " one instance may write at a time."
-            : "Another instance of the entity has taken over this persistence id, or the journal was"
-                + " restored while this instance was running. Restart the entity or this node.";
+            : "Another instance of the entity has taken over this persistence id, or the journal"
+                + " was restored while this instance was running. Restart the entity or this"
+                + " node.";
     return of(change, Reason.FENCED, why);
   }
 
   /** Returns the exception for a command that failed as a whole. */
   static JournalRequestException after(PendingChange change, Outcome outcome) {
     if (outcome instanceof Outcome.Committed) {
-      String why = "The journal's members cannot decode the request. They may run an older release.";
+      String why =
+          "The journal's members cannot decode the request. They may run an older release.";
       return of(change, Reason.INVALID, why);
     } else if (outcome instanceof Outcome.TooLarge limit) {
       String why =

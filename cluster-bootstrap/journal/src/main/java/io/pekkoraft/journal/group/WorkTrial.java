@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
  * <p>A failed request proves little, because the entity may be at fault, or the trouble may have
  * passed. So a failure only starts a trial, which consists of a read of the store and a command
  * that stores no data. Both go through the entities' client, with the same retries and timeout as
- * an entity's requests. A failed trial is repeated until one succeeds, so a node becomes ready again even if it gets no traffic. Nothing is sent while requests succeed, which lets an idle partition sleep.
+ * an entity's requests. A failed trial is repeated until one succeeds, so a node becomes ready
+ * again even if it gets no traffic. Nothing is sent while requests succeed, which lets an idle
+ * partition sleep.
  */
 final class WorkTrial {
   private static final Duration INTERVAL = Duration.ofSeconds(1);

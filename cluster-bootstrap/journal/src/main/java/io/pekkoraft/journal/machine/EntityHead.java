@@ -38,8 +38,9 @@ final class EntityHead {
   long writerCount;
 
   /**
-   * If the id has no events, the serial number of its latest {@code Open}. The partition has one counter for the {@code Open} requests of all such ids. {@link EventTable} uses the number to remove the oldest heads
-   * that have no events.
+   * If the id has no events, the serial number of its latest {@code Open}. The partition has one
+   * counter for the {@code Open} requests of all such ids. {@link EventTable} uses the number to
+   * remove the oldest heads that have no events.
    */
   long emptyOpen;
 

@@ -39,8 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class Change {
   /**
    * The placeholder for the group's name when a command changes only one group. The output then
-   * shows no
-   * group name.
+   * shows no group name.
    */
   static final String UNNAMED = "";
 

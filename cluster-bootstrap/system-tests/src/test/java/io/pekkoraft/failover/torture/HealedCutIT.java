@@ -34,7 +34,8 @@ class HealedCutIT {
   Path directory;
 
   @Test
-  void all_users_of_a_singleton_are_answered_within_ten_seconds_after_the_cut_heals() throws Exception {
+  void all_users_of_a_singleton_are_answered_within_ten_seconds_after_the_cut_heals()
+      throws Exception {
     try (Namespaces network = Namespaces.createForTest(SingletonNodes.IDS);
         SingletonNodes nodes =
             new SingletonNodes(

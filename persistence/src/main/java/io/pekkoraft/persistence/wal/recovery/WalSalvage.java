@@ -47,9 +47,9 @@ public final class WalSalvage {
   private final TreeMap<Long, SegmentSalvage.Result> scanned = new TreeMap<>();
 
   /**
-   * The ends of the segments that are followed by another segment but lack their final {@link BatchHeader#SEAL}
-   * batch. The header of the next batch records where its predecessor ended, and so shows whether
-   * data is missing at such an end.
+   * The ends of the segments that are followed by another segment but lack their final {@link
+   * BatchHeader#SEAL} batch. The header of the next batch records where its predecessor ended, and
+   * so shows whether data is missing at such an end.
    */
   private final List<Place> unsealed = new ArrayList<>();
 
