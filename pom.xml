@@ -50,7 +50,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Fixed, so that two builds of one commit give the same bytes. Moved at each release. -->
+    <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The public address of the Git repository. bin/release sets it for the published POMs. -->
     <repository.url/>
