@@ -9,8 +9,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The log position and the protocol state of a state machine that has its own store. They are
- * committed to that store in the same transaction as the state.
+ * The log position and the protocol state (sessions, timers, effects and log time) of a state
+ * machine that has its own store. They are committed to that store in the same transaction as the
+ * application's data.
  *
  * @param index the last entry that the state includes
  * @param hash chain hash of that entry

@@ -268,9 +268,9 @@ public final class Leader extends Role {
   }
 
   /**
-   * A state machine with its own database (its store) may report that the store already contains
-   * entries beyond the applied index. The leader then commits those entries. That is safe because a
-   * store contains only committed entries.
+   * A state machine with its own database (its store) may be ahead of this member's applied index,
+   * and reports how far. The leader then commits those entries. That is safe because a store
+   * contains only committed entries.
    */
   void onApplied(NodeCommand.Applied applied) {
     if (applied.heldIndex() > 0) {

@@ -132,9 +132,9 @@ public final class Subsystems {
   }
 
   /**
-   * Explains why no correct snapshot of the state can be written, or returns an empty string. A
-   * non-voter always returns an empty string, because the health check treats a non-voter with any
-   * reported problem as not ready.
+   * Explains why no correct snapshot of the state can be written, or returns an empty string. This
+   * problem must not make a member unready. A non-voter therefore does not report it, because the
+   * health check treats a non-voter with any problem as not ready.
    */
   String stateTrouble() {
     if (!node.state().configuration().isVoter(node.self())) {

@@ -119,8 +119,8 @@ public final class WatchReader {
   }
 
   /**
-   * Returns the consistency of this watch's reads. It makes them fail at a member that has lost
-   * contact with the leader.
+   * Returns the consistency of this watch's reads. With this consistency, a read fails if the
+   * member has lost contact with the leader.
    */
   public ReadConsistency consistency() {
     return recent;
@@ -200,8 +200,8 @@ public final class WatchReader {
     boolean isGone =
         switch (Refusal.of(why)) {
           case CLOSED, INVALID, OTHER_EPOCH, SESSION_ENDED -> true;
-          // These refusals end the watch only at a local member. A remote client tries the other
-          // members.
+          // These refusals end the watch only if it reads directly from this process's member.
+          // A remote client tries the other members.
           case MEMBER_FAILED, MEMBER_STOPPED, MEMBER_REMOVED ->
               origin.client() instanceof RaftGroup;
           case NO_LEADER, OVERLOADED, TIMED_OUT, UNANSWERED -> false;

@@ -62,7 +62,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void the_lease_is_withheld_until_the_snapshot_is_restored_even_if_nothing_was_applied_after_it() {
+  void a_rollback_withholds_the_lease_even_if_nothing_was_applied_since_the_snapshot() {
     RoleUnderTest leader = leading();
     leader.deliver(new NodeCommand.SnapshotTaken(2, "snapshot-2", 10, "hash-2"));
     OutcomeTest.propose(leader, 1);
@@ -189,7 +189,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void a_command_can_be_skipped_if_it_may_have_filled_the_disk_itself() {
+  void a_full_disk_error_that_is_not_marked_as_a_local_failure_allows_a_skip() {
     RoleUnderTest leader = leadingWithCommand();
     assertThat(skipAfter(new IOException("No space left on device"), leader)).isEmpty();
     assertThat(leader.state().log().skips()).hasSize(1);

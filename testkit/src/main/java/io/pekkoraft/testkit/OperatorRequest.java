@@ -20,8 +20,8 @@ public abstract class OperatorRequest implements ClientRequest {
   }
 
   /**
-   * Called once with the outcome. This method is not abstract, so that subclasses that are part of
-   * the released API stay compatible.
+   * Called once with the outcome. Making this method abstract would change the released API of the
+   * subclasses.
    */
   public void answered(Outcome outcome) {}
 

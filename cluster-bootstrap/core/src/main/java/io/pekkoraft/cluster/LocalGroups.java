@@ -113,8 +113,8 @@ public final class LocalGroups {
   }
 
   /**
-   * Starts a group. If a backup from an earlier epoch of the group exists, the group does not form
-   * automatically, because it would be empty.
+   * Starts a group. A backup from an earlier epoch shows that the group once had data. The group
+   * then does not form automatically, because it would start without that data.
    *
    * @param earlierBackup a description of that backup; empty if there is none
    */

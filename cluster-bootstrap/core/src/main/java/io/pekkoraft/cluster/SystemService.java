@@ -71,7 +71,8 @@ public interface SystemService {
   String obstacle();
 
   /**
-   * Runs the removal of a node from this process's groups, unless the service still needs the node.
+   * Calls {@code removal} to remove a node from this process's groups, unless the service still
+   * needs the node.
    *
    * @param removal removes the node, given the remaining timeout
    */

@@ -90,7 +90,7 @@ class ProceduresIT {
     Files.writeString(directory.resolve("application.conf"), APPLICATION + HOLD);
 
     restartInTurn(Program.CLASS_PATH, "2", "1+2");
-    Waiting.await("only the setting holds the version back")
+    Waiting.await("raft why names without-features as the reason for the old version")
         .untilAsserted(
             () ->
                 assertThat(run("raft why --group journal-placement" + ASK))

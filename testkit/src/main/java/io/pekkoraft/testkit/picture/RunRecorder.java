@@ -144,8 +144,8 @@ public abstract class RunRecorder implements Recorder {
   // --- messages
 
   /**
-   * @param commands returns a description of a command in the message, or an empty string if it has
-   *     none
+   * @param commands describes one command of the message, or returns an empty string to leave that
+   *     command out
    */
   protected final Message sent(
       int from, int to, PeerMessage message, BiFunction<LogEntry.Kind, byte[], String> commands) {

@@ -69,7 +69,8 @@ final class GroupConflicts {
 
   private static String succession(Proposal own, Proposal told) {
     return own.group().equals(told.group())
-        ? "two nodes recovered it in the same second, and only the other node's group goes on"
+        ? "two nodes restored or recovered it in the same second, and only the other node's group"
+            + " goes on"
         : "it is %s, and this member is in the replaced group %s"
             .formatted(told.group(), own.group());
   }

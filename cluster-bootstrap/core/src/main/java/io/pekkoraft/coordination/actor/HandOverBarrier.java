@@ -32,13 +32,14 @@ import scala.concurrent.ExecutionContext;
  * Delays a coordinated shutdown until the singletons of this process have stopped. It uses the
  * phase in which Pekko waits for its own singletons. A member also waits for the singletons of
  * other processes that are shutting down, because those singletons need a majority for their leases
- * and their journal. If no majority will stay up, the member first gives the other processes with
- * singletons a few seconds to begin their shutdown.
+ * and their journal. A process that hosts a singleton may get its stop signal a little later. So
+ * the member waits a few seconds for that shutdown to begin, unless it knows that a majority stays
+ * up.
  *
  * <p>This actor is called the barrier. It exists only during a shutdown, so a member detects
  * another process's shutdown by looking up that process's barrier. Singletons never wait for a
- * barrier, so barriers cannot deadlock. Even if the barrier stops waiting early, another process
- * may start a singleton only when that singleton has stopped here.
+ * barrier, so barriers cannot deadlock. Giving up early is safe: it only lets the shutdown
+ * continue, and does not release a running singleton to another process.
  */
 final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
@@ -222,8 +223,9 @@ final class HandOverBarrier extends AbstractActorWithTimers {
       giveUp(
           "They have no lease, because "
               + session.reason()
-              + ". To let them finish, stop all processes at once, or stop a majority of the"
-              + " members last and together.");
+              + ". To let them finish, stop all processes at once. Or keep a majority of the"
+              + " members running until all other processes have stopped, and then stop those"
+              + " members at once.");
     } else if (!isNeededByOthers() && awaitedSingletons().isEmpty()) {
       pass();
     }

@@ -16,9 +16,10 @@ import org.slf4j.LoggerFactory;
  * By default Pekko ends only the actor system, after which the JVM lives on or exits with 0.
  *
  * <p>Pekko's {@code exit-jvm} cannot be used for this purpose, because it would also end a JVM that
- * runs tests. Like that setting, this class waits for the actor system only until the last shutdown
- * phase times out. The wait is limited because the actor system may never terminate: an actor can
- * be blocked, and Pekko's remoting can hang while a network link is cut.
+ * runs tests. As with that setting, the process exits when the actor system has terminated, or at
+ * the latest when the last shutdown phase times out. The wait is limited because the actor system
+ * may never terminate: an actor can be blocked, and Pekko's remoting can hang while a network link
+ * is cut.
  */
 final class ProcessExit {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);

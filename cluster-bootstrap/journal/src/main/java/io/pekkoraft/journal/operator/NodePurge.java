@@ -95,7 +95,10 @@ final class NodePurge {
   }
 
   private void noteCopy(Object file) {
-    leftovers.add(file + " was set aside, and may hold the data. Delete it.");
+    leftovers.add(
+        file
+            + " was set aside, and may hold the data. Delete it when you need nothing else from"
+            + " it.");
   }
 
   CompletionStage<FieldTree> log() {
@@ -103,7 +106,9 @@ final class NodePurge {
     WalStore wal = WalStores.get(scope.system().classicSystem()).storeOrNull(plugin);
     if (wal == null) {
       throw new IllegalStateException(
-          "Its log is kept by " + plugin + ", which is not an open write-ahead log.");
+          "The log cannot be purged, because the plugin "
+              + plugin
+              + " has no open write-ahead log.");
     }
     return scope
         .each(

@@ -155,7 +155,7 @@ final class PagedReplay {
     return new JournalRequestException(
         Reason.EPOCH_CHANGED,
         false,
-        "The journal was recovered or restored while the entity '%s' was starting. Start it again."
+        "The journal was recovered or restored while the entity '%s' was starting. Restart the entity."
             .formatted(id));
   }
 

@@ -4,8 +4,8 @@ import io.pekkoraft.log.NodeId;
 import java.util.Map;
 
 /**
- * The figures that the status page shows only for the standalone server, and not for an application
- * that embeds groups.
+ * The figures that the status page shows only for the server, and not for an application that
+ * embeds groups.
  *
  * @param httpAddresses the configured HTTP addresses of the members
  * @param keys the number of keys in {@code /kv}

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every route must either honour or refuse conditions, parameters and idempotency keys. */
+/**
+ * No route may silently ignore a conditional header such as {@code If-Match}, a query parameter or
+ * an idempotency key.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HttpSemanticsTest {
   private final ActorTestKit kit = ActorTestKit.create();
