@@ -36,7 +36,7 @@ class ProductProjectionTest {
   // docs: end
 
   @Test
-  void a_product_adds_up_the_carts_from_before_and_after_a_restart() {
+  void the_total_quantity_of_a_product_includes_carts_filled_before_and_after_a_restart() {
     putTea("ann", 2);
     awaitTea(2);
 

@@ -50,8 +50,9 @@ public final class Leadership {
   private final LongSupplier beforeLeaseCheck;
 
   /**
-   * Creates a leadership whose {@code earlierLeasesNanos} is 0, which means that leases granted
-   * under the previous leader last no longer than those granted under this leader.
+   * Creates a leadership whose {@code earlierLeasesNanos} is 0. A leader can grant leases to
+   * processes, such as the host of a singleton. The value 0 means that earlier leaders granted them
+   * for at most as long as this leader does.
    */
   public Leadership(
       long term, long electedNanos, boolean byTransfer, long leaseNanos, long quorumSentNanos) {
@@ -62,8 +63,8 @@ public final class Leadership {
    * Creates a leadership. An application gets its instances from {@link RaftGroup#leadership}.
    *
    * @param electedNanos the time at which this member was elected
-   * @param byTransfer whether it was elected by a leadership transfer. A transfer does not wait
-   *     until the leases granted under the previous leader have expired
+   * @param byTransfer whether it was elected by a leadership transfer. After a transfer, the leases
+   *     that the previous leader granted to processes may still be valid
    * @param earlierLeasesNanos how long leases that were granted under earlier leaders may last
    *     after a transfer
    * @param leaseNanos how long a majority's acknowledgement proves that this member is the leader,
@@ -171,7 +172,10 @@ public final class Leadership {
     return !over && nowNanos - quorumSentNanos < leaseNanos;
   }
 
-  /** Returns true once this member has lost the leadership or has begun to transfer it. */
+  /**
+   * Returns true once this member has lost the leadership, has begun to transfer it, or has begun
+   * to rebuild its state after a skipped command.
+   */
   public boolean isOver() {
     return own == null ? over : own.over;
   }

@@ -117,9 +117,9 @@ public interface RaftGroup extends RaftClient {
 
   /**
    * Makes this member write a snapshot of its state and discard the log entries that the snapshot
-   * covers, which shortens the next start. The group keeps serving requests. If the member is busy
-   * with requests, it writes a {@linkplain StateMachine#capture captured} state at a limited rate
-   * during the first quarter of {@code timeout}.
+   * covers, which shortens the next start. The group keeps serving requests. If the state machine
+   * supports {@link StateMachine#capture}, the snapshot is throttled while the member is busy with
+   * requests. The throttling ends when a quarter of {@code timeout} has passed.
    *
    * <p>The log on disk is shortened soon after the stage completes. If the process crashes in
    * between, the next start uses the previous snapshot and the log, so no command is lost.

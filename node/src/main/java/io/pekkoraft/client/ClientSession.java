@@ -60,7 +60,8 @@ public final class ClientSession implements RaftSession {
   private volatile @Nullable Outcome endReason;
 
   /**
-   * @param viewEpoch the epoch binding of the {@code RaftClient} view that created this session
+   * @param viewEpoch the only epoch in which this session may be used, or {@code EpochBinding.NONE}
+   *     for any epoch; see {@code RaftClient.inEpoch}
    */
   ClientSession(
       RetryingClient client,
@@ -113,7 +114,8 @@ public final class ClientSession implements RaftSession {
   /**
    * Proposes a command for internal callers. The stage is completed on the library's own threads.
    *
-   * @param commandEpoch the epoch binding of the {@code RaftClient} view that proposes the command
+   * @param commandEpoch the only epoch in which the command may take effect, or {@code
+   *     EpochBinding.NONE} for any epoch
    */
   CompletionStage<Outcome> propose(
       byte[] command, Duration timeout, EpochBinding commandEpoch, Runnable afterWait) {
@@ -336,7 +338,9 @@ public final class ClientSession implements RaftSession {
       isSendingBacklog |= sendsBacklog;
       endIfClosedAndIdle();
     }
-    if (!turns.isEmpty()) { // in a new task, because commands that end at once would recurse
+    if (!turns.isEmpty()) {
+      // Resume the waiting commands in a new task. One that completes immediately calls this method
+      // again, which could overflow the stack.
       scheduler.execute(() -> turns.forEach(turn -> turn.complete(null)));
     }
     if (sendsBacklog) {

@@ -5,7 +5,8 @@ import io.pekkoraft.message.Refusal;
 /** Decides after which failures a client retries a request. */
 public enum RetryPolicy {
   /**
-   * Retries only while there is no leader. For callers whose client already does its own retries.
+   * Retries only while there is no leader or the member is unavailable. For callers whose client
+   * already does its own retries.
    */
   UNTIL_LED,
   /** Retries only if the command has certainly not taken effect. For non-idempotent commands. */

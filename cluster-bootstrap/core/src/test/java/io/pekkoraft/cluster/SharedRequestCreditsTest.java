@@ -66,7 +66,7 @@ class SharedRequestCreditsTest {
   }
 
   @Test
-  void a_member_gets_the_unused_credits_and_at_least_an_equal_share() {
+  void a_member_may_take_unused_credits_and_gets_its_equal_share_even_if_none_are_left() {
     start("first", "second", "third");
     assertThat(fill("first")).isEqualTo(10);
     assertThat(fill("second")).isEqualTo(12 / 2);

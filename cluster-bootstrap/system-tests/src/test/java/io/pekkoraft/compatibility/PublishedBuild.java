@@ -17,7 +17,7 @@ import java.util.Objects;
 final class PublishedBuild {
   private static final Duration PATIENCE = Duration.ofMinutes(20);
 
-  /** Snapshots are off, so that no artifact of pekko-raft comes from an earlier build. */
+  /** The running build's local repository, without the snapshots that earlier builds installed. */
   private static final String REPOSITORY =
       """
       <id>build</id>

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs the first part of the fixed seeds of the whole product's random test; see {@link
- * FixedSweep}.
+ * Runs the random test of the whole product with fixed seeds. {@link FixedSweep} splits those seeds
+ * into three parts, and this class runs the first.
  */
 @ExtendWith(QuietLog.class)
 @Tag("sweep")

@@ -51,9 +51,9 @@ final class KnownBootIds {
   /**
    * Records that a message with this boot id has arrived.
    *
-   * @param silentNanos if the boot id has been silent for this long, it is treated as newly seen. A
-   *     run keeps its record, however, if it has confirmed that it was alive after another run had
-   *     started
+   * @param silentNanos if the boot id has been silent for this long, it is treated as newly seen.
+   *     The exception is a process that has confirmed that it was alive after another one had
+   *     started, because that is evidence of a duplicate
    */
   void heard(long bootId, long nowNanos, long silentNanos) {
     Run known = bootIds.get(bootId);
@@ -184,8 +184,8 @@ final class KnownBootIds {
    * Returns whether enough members agree that at most one process is left.
    *
    * @param own the boot ids that this member has seen recently
-   * @param areEnough is given the members that agree, and tests whether every possible majority
-   *     includes this member or one of them
+   * @param areEnough a test of whether the agreeing members are enough. They are enough if,
+   *     together with the local member, they overlap every possible majority
    * @param freshNanos a member's report is ignored once it is this old
    */
   boolean isOneProcess(

@@ -101,7 +101,8 @@ public final class Survivor implements AutoCloseable {
     }
 
     /**
-     * Whether the log begins at a state in the member's own store, rather than at a snapshot file.
+     * Whether the state before the log's first entry is in the state machine's own database (its
+     * store), and not in a snapshot file. Such a log cannot be used without that store.
      */
     boolean needsStore() {
       SnapshotDescriptor snapshot = state.snapshot();
@@ -263,8 +264,9 @@ public final class Survivor implements AutoCloseable {
       }
       NodeState state =
           stored.whole() ? LogRecovery.recover(stored.log()) : withoutLog(stored.log());
-      // A full member's log can look like a witness's, if its store begins at a snapshot from
-      // before the member was admitted. The existence of the store tells them apart.
+      // A snapshot descriptor names no file if it belongs to a witness, or if the state is in the
+      // member's store. A descriptor from before the member's admission does not show which case
+      // applies, but the existence of the store does.
       String defect =
           owner.witness() || (isOfWitness(stored.log()) && !SurvivingStore.exists(path, group, own))
               ? NO_COMMANDS
@@ -310,8 +312,8 @@ public final class Survivor implements AutoCloseable {
    * log.
    */
   private static boolean hasLostFormation(StoredLog stored) {
-    // The persistence id of a founder's log has no incarnation suffix. But the id of the founder's
-    // formation events has that suffix if the member was replaced before the group was formed.
+    // The persistence id of a founder's log has no incarnation suffix. The id of its formation
+    // events has one if the founder replaced an earlier member before the group was formed.
     Founded founded = stored.log().founded();
     String withSuffix =
         JournalSettings.persistenceId(founded.group(), founded.node())

@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers one operator request for the stored data of entities. Unlike the recovery of an entity,
- * these reads do not make the journal refuse the writes of an instance that is already running.
+ * Answers one operator request for the stored data of entities. When an entity recovers, the
+ * journal refuses further writes from its previous instance. These reads have no such effect, so a
+ * running entity can keep writing.
  */
 final class EntityReads {
   private static final int MAX_ITEMS = 1000;

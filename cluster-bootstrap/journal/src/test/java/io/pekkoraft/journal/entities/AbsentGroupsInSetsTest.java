@@ -128,7 +128,7 @@ class AbsentGroupsInSetsTest {
   }
 
   @Test
-  void a_set_does_not_need_the_node_that_last_backed_up_a_deleted_group() {
+  void a_new_set_omits_a_deleted_group_even_if_the_node_that_last_backed_it_up_is_down() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
