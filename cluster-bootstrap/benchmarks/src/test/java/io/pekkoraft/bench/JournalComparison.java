@@ -113,7 +113,8 @@ final class JournalComparison {
       stages.early().takeAfter(options.warmUpSeconds(), nodes, options.givenRows());
       stages
           .warm()
-          .takeAfter(FURTHER_WARM_UPS * options.warmUpSeconds(), nodes, options.givenRows());
+          .takeSeparatelyAfter(
+              FURTHER_WARM_UPS * options.warmUpSeconds(), nodes, options.givenRows());
     }
   }
 

@@ -22,6 +22,9 @@ final class Turns {
    */
   private static final int TURNS_IN_A_RUN = 3;
 
+  /** How long a load runs before it is measured by itself, as a multiple of a turn's length. */
+  private static final int LEAD_IN_TURNS = 3;
+
   private record Turn(LoadResult result, Totals before, Totals after) {
     double rate() {
       return result.writesPerSecond();
@@ -76,6 +79,21 @@ final class Turns {
     contender.warmUp(loads, warmUpSeconds);
     for (int turn = 0; turn < TURNS_IN_A_RUN; turn++) {
       loads.forEach(row -> take(contender, row));
+    }
+  }
+
+  /**
+   * Warms up, and then measures one load after the other. A store keeps compacting for seconds
+   * after a heavy load. So each load first runs without being measured, and its turns then pay only
+   * for the background work that it causes itself.
+   */
+  void takeSeparatelyAfter(int warmUpSeconds, Contender contender, List<Load> loads) {
+    contender.warmUp(loads, warmUpSeconds);
+    for (Load row : loads) {
+      contender.warmUp(List.of(row), LEAD_IN_TURNS * seconds);
+      for (int turn = 0; turn < TURNS_IN_A_RUN; turn++) {
+        take(contender, row);
+      }
     }
   }
 

@@ -37,6 +37,23 @@ class TurnsTest {
     }
   }
 
+  /** A fake system that writes at half its speed for two runs after a heavy load. */
+  private static final class Compacting implements Contender {
+    private int slowRuns;
+
+    @Override
+    public LoadResult run(Load load) {
+      int writes = slowRuns > 0 ? 50 : 100;
+      slowRuns = load.outstanding() > 1 ? 2 : slowRuns - 1;
+      return new LoadResult(writes, 0, 1, 1, 2, 3, 4);
+    }
+
+    @Override
+    public Totals totals() {
+      return new Totals(0, 0, 0, 0, 0);
+    }
+  }
+
   @Test
   void the_reported_ratio_is_the_median_of_each_turns_ratio_and_not_the_ratio_of_the_medians() {
     assertThat(turnsOf(300, 400, 800).beside("other", turnsOf(100, 800, 400)))
@@ -63,6 +80,14 @@ class TurnsTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> new Turns(1, new Delays(1, 0.3)).take(new Scripted(0, List.of(100)), ROW))
         .withMessageContaining("the delays are not in force");
+  }
+
+  @Test
+  void a_separately_measured_load_does_not_pay_for_the_background_work_of_the_previous_load() {
+    List<Load> rows = List.of(ROW, Load.forMillis(1, 256, 0));
+    Turns turns = new Turns(1, Delays.NONE);
+    turns.takeSeparatelyAfter(2, new Compacting(), rows);
+    assertThat(turns.beside("itself", turns)).contains("| 256 | 1 | 100 | 100 |");
   }
 
   private static Turns turnsOf(Integer... writes) {
