@@ -51,8 +51,8 @@ public final class Leadership {
 
   /**
    * Creates a leadership whose {@code earlierLeasesNanos} is 0. A leader can grant leases to
-   * processes, such as the host of a singleton. The value 0 means that earlier leaders granted them
-   * for at most as long as this leader does.
+   * processes, such as the host of a singleton. After a transfer, the value 0 means that earlier
+   * leaders granted them for at most as long as this leader does.
    */
   public Leadership(
       long term, long electedNanos, boolean byTransfer, long leaseNanos, long quorumSentNanos) {

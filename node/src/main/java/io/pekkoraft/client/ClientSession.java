@@ -60,8 +60,8 @@ public final class ClientSession implements RaftSession {
   private volatile @Nullable Outcome endReason;
 
   /**
-   * @param viewEpoch the only epoch in which this session may be used, or {@code EpochBinding.NONE}
-   *     for any epoch; see {@code RaftClient.inEpoch}
+   * @param viewEpoch the only epoch in which this session may be opened, or {@code
+   *     EpochBinding.NONE} for any epoch; see {@code RaftClient.inEpoch}
    */
   ClientSession(
       RetryingClient client,

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Answers one operator request for the stored data of entities. When an entity recovers, the
- * journal refuses further writes from its previous instance. These reads have no such effect, so a
- * running entity can keep writing.
+ * journal by default refuses further writes from its previous instance. These reads have no such
+ * effect, so a running entity can keep writing.
  */
 final class EntityReads {
   private static final int MAX_ITEMS = 1000;
