@@ -383,8 +383,10 @@ public final class RaftLease extends Lease {
     if (Boolean.TRUE.equals(certain)) {
       return result.complete(true);
     }
-    String why = "it is unknown whether it is given back: " + session().reason();
-    result.completeExceptionally(failures.unknown(why, failure));
+    String reason = session().reason();
+    String why = reason.isEmpty() ? "no decision in time" : reason;
+    result.completeExceptionally(
+        failures.unknown("it is unknown whether it is given back: " + why, failure));
     giveBack(calls);
     return false;
   }

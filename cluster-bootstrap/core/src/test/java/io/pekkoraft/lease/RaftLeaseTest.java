@@ -258,6 +258,15 @@ class RaftLeaseTest {
   }
 
   @Test
+  void an_unconfirmed_release_gives_a_reason_also_if_the_leader_answers() throws Exception {
+    session.reason = "";
+    CompletableFuture<Boolean> released = lease.release().toCompletableFuture();
+    next(session.releasing).answer().complete(false);
+    assertThatThrownBy(() -> result(released)).hasMessageContaining("no decision in time");
+    next(session.releasing).answer().complete(true);
+  }
+
+  @Test
   void the_lease_stays_usable_after_a_listener_throws() throws Exception {
     CompletableFuture<Boolean> acquired =
         lease

@@ -20,6 +20,7 @@ final class ScriptedSession implements Session {
   final BlockingQueue<Acquiring> acquiring = new LinkedBlockingQueue<>();
   final BlockingQueue<Releasing> releasing = new LinkedBlockingQueue<>();
   final Set<Long> valid = ConcurrentHashMap.newKeySet();
+  volatile String reason = "no leader is heard";
 
   record Acquiring(
       String name,
@@ -55,7 +56,7 @@ final class ScriptedSession implements Session {
 
   @Override
   public String reason() {
-    return "no leader is heard";
+    return reason;
   }
 
   @Override

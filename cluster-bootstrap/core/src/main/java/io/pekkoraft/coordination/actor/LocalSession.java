@@ -316,7 +316,9 @@ final class LocalSession implements Session {
     } else if (event instanceof HandOver handOver) {
       tenure(event.name(), handOver.token(), tell, offer -> rebalance(offer, handOver.token()));
     } else if (event instanceof Lapsed lapsed) {
-      LOG.warn("the lease of '{}' lapsed: {}", event.name(), reason());
+      String reason = reason();
+      String why = reason.isEmpty() ? "the leader answers, but has not renewed it in time" : reason;
+      LOG.warn("the lease of '{}' lapsed: {}", event.name(), why);
       tenure(event.name(), lapsed.token(), tell, offer -> offer.lapsed(lapsed.token()));
     } else if (event instanceof Resumed resumed) {
       tenure(event.name(), resumed.token(), tell, offer -> offer.resumed(resumed.token()));
