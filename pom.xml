@@ -705,6 +705,10 @@
             <version>1.7.3</version>
             <configuration>
               <flattenMode>${flatten.mode}</flattenMode>
+              <pomElements>
+                <!-- Resolved properties would publish the path of the checkout, and this build's skipTests. -->
+                <properties>keep</properties>
+              </pomElements>
               <updatePomFile>true</updatePomFile>
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
