@@ -47,6 +47,11 @@
 
   <files>
     <file>
+      <source>${project.build.directory}/licenses/THIRD-PARTY.txt</source>
+      <outputDirectory/>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>src/archive/node.conf</source>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>

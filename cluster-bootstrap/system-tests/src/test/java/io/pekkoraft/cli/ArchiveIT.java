@@ -210,6 +210,13 @@ class ArchiveIT {
   }
 
   @Test
+  void the_archive_names_the_licenses_of_its_libraries() throws IOException {
+    assertThat(Files.readString(home().resolve("THIRD-PARTY.txt")))
+        .contains("ch.qos.logback:logback-classic", "org.ow2.asm:asm:", "pekko-http_2.13")
+        .doesNotContain("rocksdbjni", "archunit");
+  }
+
+  @Test
   void bash_completes_a_command() throws Exception {
     String complete =
         """
