@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -211,9 +213,20 @@ class ArchiveIT {
 
   @Test
   void the_archive_names_the_licenses_of_its_libraries() throws IOException {
-    assertThat(Files.readString(home().resolve("THIRD-PARTY.txt")))
-        .contains("ch.qos.logback:logback-classic", "org.ow2.asm:asm:", "pekko-http_2.13")
-        .doesNotContain("rocksdbjni", "archunit");
+    // A line has the form "(LICENSE) NAME (GROUP:ARTIFACT:VERSION - URL)".
+    Pattern line = Pattern.compile("\\(.+\\) .+ \\([^:]+:([^:]+):(\\S+) - ");
+    List<String> listed =
+        line.matcher(Files.readString(home().resolve("THIRD-PARTY.txt")))
+            .results()
+            .map(library -> library.group(1) + "-" + library.group(2) + ".jar")
+            .toList();
+    try (Stream<Path> jars = Files.list(home().resolve("lib"))) {
+      // The native code of a library is a second jar, which has no line of its own.
+      assertThat(jars.map(jar -> jar.getFileName().toString().replace("-native.jar", ".jar")))
+          .filteredOn(name -> !name.startsWith("pekko-raft-"))
+          .isNotEmpty()
+          .hasSameElementsAs(listed);
+    }
   }
 
   @Test
