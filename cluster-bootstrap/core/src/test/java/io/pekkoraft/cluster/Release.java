@@ -19,7 +19,8 @@ public enum Release {
   V0_1_0("de3b604"),
   V0_2_0("f2333219"),
   V0_3_0("26adb3e9"),
-  V0_4_0("3e231b75");
+  V0_4_0("3e231b75"),
+  V0_5_0("85106a9b");
 
   private static final String BASELINES = "cluster-bootstrap/system-tests/src/test/compatibility";
 
