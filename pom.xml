@@ -866,6 +866,7 @@
                 <excludes>
                   <!-- A new element of an annotation breaks nothing if it has a default, but japicmp takes it for an abstract method. -->
                   <exclude>io.pekkoraft.testkit.junit.RaftTest#replicated()</exclude>
+                  <exclude>io.pekkoraft.testkit.junit.RaftTest#strict()</exclude>
                 </excludes>
                 <overrideCompatibilityChangeParameters>
                   <!-- Said of every new class below a new interface. What is added to an offered interface is said of that one. -->

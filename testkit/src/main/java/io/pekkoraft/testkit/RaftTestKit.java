@@ -80,6 +80,7 @@ public final class RaftTestKit {
   private long seed = 1;
   private String replay = "";
   private NodeSettings settings = SETTINGS;
+  private boolean strict;
   private double drift;
   private Map<String, Double> clocks = Map.of();
   private @Nullable Function<? super StateMachine, ?> view;
@@ -152,12 +153,32 @@ public final class RaftTestKit {
     copy.seed = seed;
     copy.replay = replay;
     copy.settings = settings;
+    copy.strict = strict;
     copy.drift = drift;
     copy.clocks = clocks;
     copy.view = view;
     copy.comparedEvery = comparedEvery;
     copy.commands = commands;
     copy.words = words;
+    return copy;
+  }
+
+  /**
+   * Returns a copy whose tests overlook less. Use it for every new test.
+   *
+   * <ul>
+   *   <li>An error of the application fails the test: an exception from a handler that is no
+   *       refusal, a command, query or reply that cannot be serialized, and a last command that is
+   *       not deterministic.
+   *   <li>{@link Cluster#inEveryOrder} tries all orders of the commands that race through {@link
+   *       Cluster#ref}, and the opening of their sessions takes no part in the search.
+   * </ul>
+   *
+   * <p>Without this option, the kit only prints what it has overlooked.
+   */
+  public RaftTestKit strict() {
+    RaftTestKit copy = copy();
+    copy.strict = true;
     return copy;
   }
 

@@ -39,6 +39,7 @@ public final class ApplicationTestKit {
   private int size = 3;
   private long seed = 1;
   private String replay = "";
+  private boolean strict;
   private double drift;
   private Config config = ConfigFactory.empty();
   private Map<String, String> configs = Map.of();
@@ -76,11 +77,31 @@ public final class ApplicationTestKit {
     copy.size = size;
     copy.seed = seed;
     copy.replay = replay;
+    copy.strict = strict;
     copy.drift = drift;
     copy.config = config;
     copy.configs = configs;
     copy.setup = setup;
     copy.checksStates = checksStates;
+    return copy;
+  }
+
+  /**
+   * Returns a copy whose tests overlook less. Use it for every new test.
+   *
+   * <ul>
+   *   <li>An error of the application fails the test: an exception that stops an actor or escapes a
+   *       handler, a value that cannot be serialized, a last command that is not deterministic, and
+   *       a message that goes around the network.
+   *   <li>{@link ApplicationCluster#hold} also holds a message to a singleton in the sender's own
+   *       process, and the seed chooses the first host of a singleton.
+   * </ul>
+   *
+   * <p>Without this option, the kit only prints what it has overlooked.
+   */
+  public ApplicationTestKit strict() {
+    ApplicationTestKit copy = copy();
+    copy.strict = true;
     return copy;
   }
 

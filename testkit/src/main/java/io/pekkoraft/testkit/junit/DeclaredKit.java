@@ -27,6 +27,8 @@ final class DeclaredKit {
    */
   static Function<Object, SeededKit> ofRaftTest(Method method, Class<?> testClass) {
     @Nullable RaftTest test = method.getAnnotation(RaftTest.class);
+    Function<RaftTestKit, SeededKit> seeded =
+        kit -> new SeededKit.OfRaft(test != null && test.strict() ? kit.strict() : kit);
     if (test != null && test.replicated() != Replicated.class) {
       if (test.stateMachine() != StateMachine.class) {
         throw new ExtensionConfigurationException(
@@ -34,22 +36,22 @@ final class DeclaredKit {
       }
       Replicated<?> definition = newInstance(test.replicated());
       RaftTestKit kit = RaftTestKit.replicating(definition).members(test.members());
-      return instance -> new SeededKit.OfRaft(kit);
+      return instance -> seeded.apply(kit);
     }
     if (test != null && test.stateMachine() == StateMachine.class && !hasKit(testClass)) {
       RaftTestKit kit = RaftTestKit.protocol().members(test.members());
-      return instance -> new SeededKit.OfRaft(kit);
+      return instance -> seeded.apply(kit);
     }
     if (test == null || test.stateMachine() == StateMachine.class) {
       return field(
           RaftTestKit.class,
-          SeededKit.OfRaft::new,
+          seeded,
           testClass,
           "to use a kit, the class of a @RaftTest must itself declare");
     }
     RaftTestKit kit =
         RaftTestKit.of(() -> newInstance(test.stateMachine())).members(test.members());
-    return instance -> new SeededKit.OfRaft(kit);
+    return instance -> seeded.apply(kit);
   }
 
   /**

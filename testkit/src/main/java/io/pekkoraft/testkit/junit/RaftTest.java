@@ -60,6 +60,12 @@ public @interface RaftTest {
   /** The number of members. It is ignored if the test uses a {@code RaftTestKit} from a field. */
   int members() default 3;
 
+  /**
+   * Whether the kit is {@link io.pekkoraft.testkit.RaftTestKit#strict strict}, as it should be for
+   * every new test. A kit in a field is strict if either that kit or this element says so.
+   */
+  boolean strict() default false;
+
   /** The number of seeds for which the test runs. */
   int seeds() default 1;
 
