@@ -1,11 +1,13 @@
 package io.pekkoraft.structures;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Command.Update;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -21,11 +23,16 @@ import org.apache.pekko.annotation.DoNotInherit;
 @StableApi
 @DoNotInherit
 public final class RaftCounter {
+  static final Codec<Long> DECIMAL =
+      Codec.of(
+          number -> Codec.text().toBytes(number.toString()),
+          bytes -> Long.valueOf(Codec.text().fromBytes(bytes)));
+
   private final RaftStructures structures;
-  private final RaftMap<String> map;
+  private final RaftMap<Long> map;
   private final String name;
 
-  RaftCounter(RaftStructures structures, RaftMap<String> map, String name) {
+  RaftCounter(RaftStructures structures, RaftMap<Long> map, String name) {
     this.structures = structures;
     this.map = map;
     this.name = name;
@@ -46,10 +53,7 @@ public final class RaftCounter {
   /** Like {@link #get()}, with a timeout for this call. */
   public CompletionStage<TypedOutcome<Long>> get(Duration timeout) {
     return map.get(name, timeout)
-        .thenApply(
-            result ->
-                RaftStructures.map(
-                    result, entry -> entry.value() == null ? 0L : Long.parseLong(entry.value())));
+        .thenApply(result -> result.map(entry -> Objects.requireNonNullElse(entry.value(), 0L)));
   }
 
   /**
@@ -90,7 +94,7 @@ public final class RaftCounter {
     long deadlineNanos = structures.deadlineNanos(timeout);
     return map.step()
         .ifAbsent(name)
-        .put(name, Long.toString(value))
+        .put(name, value)
         .commit(timeout)
         .thenCompose(
             result ->
@@ -101,9 +105,6 @@ public final class RaftCounter {
 
   private CompletionStage<TypedOutcome<Boolean>> replace(
       long expected, long value, Duration timeout) {
-    return map.step()
-        .ifValue(name, Long.toString(expected))
-        .put(name, Long.toString(value))
-        .commit(timeout);
+    return map.step().ifValue(name, expected).put(name, value).commit(timeout);
   }
 }

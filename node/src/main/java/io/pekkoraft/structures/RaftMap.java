@@ -417,7 +417,8 @@ public final class RaftMap<V> {
    * @param epoch from {@link Entries#epoch} or {@link WatchFailure#epoch}; 0 accepts any epoch
    */
   public Runnable watch(String keyPrefix, long epoch, long after, Watcher<V> watcher) {
-    return new Watch<>(structures, prefix + keyPrefix, epoch, after, this::entry, watcher).begin();
+    return new Watch<>(structures, prefix + keyPrefix, epoch, after, this::decoded, watcher)
+        .begin();
   }
 
   /**
@@ -435,7 +436,7 @@ public final class RaftMap<V> {
    * @throws IllegalArgumentException if no key can have that prefix
    */
   public Source<MapUpdate<V>, NotUsed> watch(String keyPrefix) {
-    return UpdateCursor.entriesAndChanges(structures, keyOf(keyPrefix), this::entry);
+    return UpdateCursor.entriesAndChanges(structures, keyOf(keyPrefix), this::decoded);
   }
 
   /**
@@ -447,10 +448,22 @@ public final class RaftMap<V> {
    * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is negative
    */
   public Source<MapUpdate<V>, NotUsed> changes(String keyPrefix, long epoch, long after) {
-    return UpdateCursor.changes(structures, keyOf(keyPrefix), this::entry, epoch, after);
+    return UpdateCursor.changes(structures, keyOf(keyPrefix), this::decoded, epoch, after);
   }
 
+  /** Decodes an item, and names its key if the codec fails. A watch adds the key by itself. */
   private RaftEntry<V> entry(Item item) {
+    return UserCode.call(
+        () -> decoded(item),
+        thrown -> {
+          throw new IllegalArgumentException(
+              "the stored value cannot be read with this codec: key '%s', %s"
+                  .formatted(item.key(), thrown),
+              thrown);
+        });
+  }
+
+  private RaftEntry<V> decoded(Item item) {
     byte[] value = item.value();
     return new RaftEntry<>(
         item.key().substring(prefix.length()),
@@ -522,7 +535,10 @@ public final class RaftMap<V> {
       return condition(key, Condition.Test.PRESENT, 0, null);
     }
 
-    /** Requires that the key has this value. Values are compared by their encoded bytes. */
+    /**
+     * Requires that the key has this value. Values are compared as in {@link
+     * RaftReference#compareAndSet(Object, Object)}.
+     */
     public Step<V> ifValue(String key, V value) {
       return condition(key, Condition.Test.VALUE, 0, value);
     }
@@ -585,16 +601,17 @@ public final class RaftMap<V> {
 
     /** Like {@link #commit()}, with a timeout for this call. */
     public CompletionStage<TypedOutcome<Boolean>> commit(Duration timeout) {
-      return ask(timeout)
-          .thenApply(
-              result -> RaftStructures.map(result, answer -> answer.status() == Status.DONE));
+      return unwritable != null
+          ? refused(unwritable)
+          : StepCommit.of(map.structures, map.values, command(), timeout);
     }
 
     CompletionStage<TypedOutcome<Answer>> ask(Duration timeout) {
-      if (unwritable != null) {
-        return refused(unwritable);
-      }
-      return map.structures.ask(new Update(List.copyOf(conditions), List.copyOf(changes)), timeout);
+      return unwritable != null ? refused(unwritable) : map.structures.ask(command(), timeout);
+    }
+
+    private Update command() {
+      return new Update(List.copyOf(conditions), List.copyOf(changes));
     }
   }
 }

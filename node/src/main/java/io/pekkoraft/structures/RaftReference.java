@@ -74,7 +74,9 @@ public final class RaftReference<V> {
 
   /**
    * Sets the value if the current one equals {@code expected}. Values are compared by their encoded
-   * bytes.
+   * bytes. The current value also counts as equal if decoding and encoding it gives the bytes of
+   * {@code expected}, so the value that {@link #get()} has returned is accepted. If the codec
+   * writes other bytes each time, the values are compared with {@code equals}.
    *
    * @param expected the required current value, or null to require that no value is set
    * @return whether the value was set

@@ -18,6 +18,7 @@ import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.RequestTimeout;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -149,7 +150,7 @@ public final class RaftStructures implements AutoCloseable {
 
   /** Returns a shared number. It is stored as the key {@code name} of the map {@code counters}. */
   public RaftCounter counter(String name) {
-    return new RaftCounter(this, map("counters", Codec.text()), name);
+    return new RaftCounter(this, map("counters", RaftCounter.DECIMAL), name);
   }
 
   /**
@@ -413,8 +414,7 @@ public final class RaftStructures implements AutoCloseable {
         () -> outcome.map(change),
         thrown ->
             new TypedOutcome.Unanswered<>(
-                new Outcome.Rejected(
-                    "the stored value cannot be read with this codec: " + thrown)));
+                new Outcome.Rejected(Objects.toString(thrown.getMessage(), thrown.toString()))));
   }
 
   private static TypedOutcome<Answer> result(long index, byte[] bytes) {

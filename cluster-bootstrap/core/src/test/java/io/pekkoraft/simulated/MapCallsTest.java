@@ -3,6 +3,7 @@ package io.pekkoraft.simulated;
 import static io.pekkoraft.simulated.SharedProcesses.LIMIT;
 import static io.pekkoraft.simulated.SharedProcesses.TIMEOUT;
 import static io.pekkoraft.simulated.SharedProcesses.why;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Codec;
@@ -21,8 +22,10 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -245,5 +248,127 @@ final class MapCallsTest {
       all.done(process, any -> counter.add(-5));
       assertThat(all.await(all.ask(process, any -> counter.compareAndSet(0, 7))).answer()).isTrue();
     }
+  }
+
+  /** Reads "tea" and "TEA" as the same value, as JSON reads a set in any order. */
+  private static final Codec<String> LOWER_CASE =
+      Codec.of(Codec.text()::toBytes, bytes -> new String(bytes, UTF_8).toLowerCase(Locale.ROOT));
+
+  private boolean replacesWhatItRead(RaftReference<String> reference, String next) {
+    String read = all.done("a", any -> reference.get()).value();
+    return all.done("a", any -> reference.compareAndSet(read, next));
+  }
+
+  @Test
+  void compare_and_set_accepts_a_value_that_was_stored_in_another_encoding() {
+    RaftReference<String> drink = all.on("a", one -> one.reference("drink", LOWER_CASE));
+    all.done("a", any -> drink.set("TEA"));
+
+    boolean acceptsOther = all.done("a", any -> drink.compareAndSet("milk", "water"));
+    assertThat(acceptsOther).isFalse();
+    assertThat(replacesWhatItRead(drink, "coffee")).isTrue();
+    assertThat(all.done("a", any -> drink.get()).value()).isEqualTo("coffee");
+  }
+
+  @Test
+  void compare_and_set_works_with_a_codec_that_never_writes_the_same_bytes_twice() {
+    AtomicInteger nonce = new AtomicInteger();
+    Codec<String> salted =
+        Codec.of(
+            text -> (nonce.incrementAndGet() + ":" + text).getBytes(UTF_8),
+            bytes -> new String(bytes, UTF_8).replaceFirst(".*:", ""));
+    RaftReference<String> secret = all.on("a", one -> one.reference("secret", salted));
+    all.done("a", any -> secret.set("old"));
+
+    assertThat(replacesWhatItRead(secret, "new")).isTrue();
+    boolean acceptsOld = all.done("a", any -> secret.compareAndSet("old", "newer"));
+    assertThat(acceptsOld).isFalse();
+  }
+
+  @Test
+  void only_one_of_several_racing_calls_replaces_a_value_in_another_encoding() {
+    all.done("a", one -> one.reference("race", LOWER_CASE).set("FREE"));
+    List<CompletableFuture<TypedOutcome<Boolean>>> asked = new ArrayList<>();
+    for (String name : cluster.names()) {
+      asked.add(
+          all.ask(name, one -> one.reference("race", LOWER_CASE).compareAndSet("free", name)));
+    }
+
+    assertThat(asked.stream().map(one -> all.await(one).answer()))
+        .containsExactlyInAnyOrder(true, false, false);
+  }
+
+  @Test
+  void compare_and_set_sees_a_change_that_equals_ignores() {
+    Codec<Customer> customers =
+        Codec.of(
+            customer -> customer.city().getBytes(UTF_8),
+            bytes -> new Customer(1, new String(bytes, UTF_8)));
+    RaftReference<Customer> customer = all.on("a", one -> one.reference("customer", customers));
+    all.done("a", any -> customer.set(new Customer(1, "Oslo")));
+
+    boolean isSet =
+        all.done(
+            "a", any -> customer.compareAndSet(new Customer(1, "Rome"), new Customer(1, "Riga")));
+    assertThat(isSet).isFalse();
+  }
+
+  /** Equal by its id alone, as entities often are. */
+  private record Customer(int id, String city) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Customer customer && customer.id == id;
+    }
+
+    @Override
+    public int hashCode() {
+      return id;
+    }
+  }
+
+  @Test
+  void a_step_accepts_values_in_another_encoding_and_still_checks_its_other_conditions() {
+    RaftMap<String> menu = all.on("a", one -> one.map("menu", LOWER_CASE));
+    all.done("a", any -> menu.step().put("hot", "TEA").put("cold", "MILK").commit());
+    RaftMap.Step<String> step = menu.step().ifValue("hot", "tea").ifValue("cold", "milk");
+    step.ifPresent("open").remove("hot");
+
+    boolean whileClosed = all.done("a", any -> step.commit());
+    all.done("a", any -> menu.put("open", "yes"));
+    boolean whileOpen = all.done("a", any -> step.commit());
+    assertThat(List.of(whileClosed, whileOpen)).containsExactly(false, true);
+  }
+
+  @Test
+  void compare_and_set_accepts_a_counter_that_was_written_with_leading_zeros() {
+    all.done("a", one -> one.map("counters", Codec.text()).put("agent", "007"));
+
+    boolean isSet = all.done("a", one -> one.counter("agent").compareAndSet(7, 8));
+    assertThat(isSet).isTrue();
+  }
+
+  @Test
+  void each_call_that_cannot_decode_a_value_names_its_key() {
+    Codec<Long> numbers =
+        Codec.of(
+            number -> number.toString().getBytes(UTF_8),
+            bytes -> Long.valueOf(new String(bytes, UTF_8)));
+    for (String name : List.of("counters", "references")) {
+      all.done("a", one -> one.map(name, Codec.text()).put("printer", "eighty"));
+    }
+    List<Function<RaftStructures, CompletionStage<?>>> calls =
+        List.of(
+            one -> one.map("counters", numbers).get("printer"),
+            one -> one.map("counters", numbers).entries(""),
+            one -> one.map("counters", numbers).update("printer", before -> 1L),
+            one -> one.counter("printer").get(),
+            one -> one.counter("printer").add(1),
+            one -> one.reference("printer", numbers).get());
+
+    assertThat(ask("a", calls))
+        .allSatisfy(
+            call ->
+                assertThat(all.await(call).toString())
+                    .containsPattern("Rejected.*'(counters|references)/printer'"));
   }
 }
