@@ -38,6 +38,7 @@ public final class Host implements Extension {
   private static final class Id extends ExtensionId<Host> {
     @Override
     public Host createExtension(ActorSystem<?> system) {
+      PekkoVersion.check();
       return new Host(system);
     }
   }

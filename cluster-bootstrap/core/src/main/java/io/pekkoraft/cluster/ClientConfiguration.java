@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.cluster.config.NodeConfiguration;
+import io.pekkoraft.host.PekkoVersion;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -14,6 +15,7 @@ record ClientConfiguration(NodeConfiguration checked) implements Extension {
       new ExtensionId<>() {
         @Override
         public ClientConfiguration createExtension(ActorSystem<?> system) {
+          PekkoVersion.check();
           return new ClientConfiguration(NodeConfiguration.of(system.settings().config()));
         }
       };

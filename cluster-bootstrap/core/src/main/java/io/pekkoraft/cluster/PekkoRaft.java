@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.host.PekkoVersion;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.replicated.ReplicatedRef;
@@ -72,6 +73,7 @@ public abstract class PekkoRaft implements Extension {
 
     @Override
     public PekkoRaft createExtension(ActorSystem<?> system) {
+      PekkoVersion.check();
       return LocalPekkoRaft.create(system);
     }
   }
