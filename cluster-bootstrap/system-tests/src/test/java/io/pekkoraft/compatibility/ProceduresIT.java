@@ -113,7 +113,7 @@ class ProceduresIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"V0_3_0", "V0_4_0"})
+  @EnumSource(from = "V0_3_0")
   void the_tool_replaces_a_storage_node_that_runs_an_older_release(Release release)
       throws Exception {
     String build = ReleaseBuild.build(release, directory.resolve("release"));
