@@ -39,10 +39,10 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- To run tests by name: those that must fail, and those that must find a mutant. -->
+      <!-- For the listener that prepares a JVM for simulations. A project's build tool brings its own launcher. -->
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
     <!-- Other stores than ours, to show that a configuration is all they need. -->
     <dependency>

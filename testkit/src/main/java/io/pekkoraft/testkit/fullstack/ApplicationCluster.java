@@ -401,9 +401,8 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * Lets virtual time pass until a stage is complete. Pass the stage exactly as Pekko returned it,
-   * for example from an ask or a lease. Do not pass a derived stage, such as the result of {@code
-   * thenApply}, because another thread may complete it at any time.
+   * Lets virtual time pass until a stage is complete, such as the result of an ask or a stage that
+   * is derived from it. The test fails if a thread outside the simulation completes the stage.
    *
    * @param what a description of the stage, for the failure report
    * @return the value of the stage
@@ -412,6 +411,7 @@ public final class ApplicationCluster implements AutoCloseable {
    */
   public <T> T await(String what, Duration limit, CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
+    world.time().watch(future);
     await(what, limit, future::isDone);
     return future.join();
   }

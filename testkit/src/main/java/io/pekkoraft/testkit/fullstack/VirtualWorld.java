@@ -4,6 +4,7 @@ import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.Picture;
 import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.fullstack.process.Injection;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.process.VirtualConfigurations;
 import io.pekkoraft.testkit.fullstack.process.VirtualTime;
@@ -55,6 +56,7 @@ public final class VirtualWorld {
   private Function<Machine, @Nullable DurableLog> disks = machine -> null;
 
   private VirtualWorld(long seed, String replay) {
+    install();
     this.seed = seed;
     this.replay = replay;
     this.random = new SplittableRandom(seed);
@@ -62,6 +64,16 @@ public final class VirtualWorld {
     this.network = new Network(this, time, random.split());
     time.stopWhen(this::isWrong);
     Pictures.made(this::picture);
+  }
+
+  /**
+   * Prepares this JVM to simulate Pekko's {@code ask}, which is possible only before Pekko has
+   * returned its first {@code CompletionStage}. JUnit 5.8 and newer do this before any test, and so
+   * does the first simulation. With another test framework, call this method before a test starts a
+   * real actor system. Further calls do nothing, and real actor systems are not affected.
+   */
+  public static void install() {
+    Injection.install();
   }
 
   /** Creates a world whose random choices all follow from {@code seed}. */
@@ -341,13 +353,13 @@ public final class VirtualWorld {
     if (!problems.isEmpty()) {
       throw problems.get(0);
     }
+    time.checkThreads();
   }
 
   /** Like {@link #check}, but evaluates the invariants first. */
   void checkNow() {
-    if (isWrong()) {
-      check();
-    }
+    boolean unused = isWrong();
+    check();
   }
 
   AssertionError failure(String what) {

@@ -39,7 +39,7 @@ class ApplicationClusterTest {
     assertThatThrownBy(() -> cluster.elapse(SECOND))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("a thread outside the simulation")
-        .hasMessageContaining("askWithStatus");
+        .hasMessageContaining("system.executionContext()");
   }
 
   @Test

@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
@@ -22,10 +25,17 @@ public final class MachineBoot {
 
   private static final long LOOK_AGAIN_NANOS = 1_000_000;
 
+  /** The longest delay of a stage's timeout, about 73 years. A longer one could overflow. */
+  private static final long LONGEST_NANOS = Long.MAX_VALUE / 4;
+
+  /** The virtual time after which a process that is blocked on a stage counts as stuck. */
+  private static final long STUCK_NANOS = 600_000_000_000L;
+
   private final Machine machine;
   private final VirtualTime time;
   private final List<Runnable> frozen = new ArrayList<>();
   private final Wires wires;
+  private final Object injected;
   private @Nullable ParcelSerializer serializer;
   private boolean over;
   private boolean paused;
@@ -37,6 +47,9 @@ public final class MachineBoot {
     this.machine = machine;
     this.time = time;
     this.wires = new Wires(new Connected(), port);
+    this.injected =
+        Injection.adapt(new Injected(Objects.hash(machine.world().seed(), machine.name(), port)));
+    time.processStarted();
   }
 
   /**
@@ -46,6 +59,16 @@ public final class MachineBoot {
   public static MachineBoot current() {
     return Objects.requireNonNull(
         CURRENT.get(), "this works only for actor systems that a VirtualWorld has started");
+  }
+
+  static @Nullable MachineBoot currentOrNull() {
+    return CURRENT.get();
+  }
+
+  /** Returns the running process in the form that the injected classes know, or null. */
+  static @Nullable Object injectedOrNull() {
+    MachineBoot running = CURRENT.get();
+    return running == null ? null : running.injected;
   }
 
   public Machine machine() {
@@ -69,7 +92,7 @@ public final class MachineBoot {
   }
 
   void send(ActorPath recipient, Object message, @Nullable ActorRef sender) {
-    if (!over) {
+    if (!over && time.admitsCaller()) {
       machine.world().network().send(this, recipient, message, sender);
     }
   }
@@ -128,7 +151,9 @@ public final class MachineBoot {
 
   /** Schedules a task in this process. */
   void after(long virtualNanos, Runnable what) {
-    time.after(virtualNanos, () -> run(what));
+    if (time.admitsCaller()) {
+      time.after(virtualNanos, () -> run(what));
+    }
   }
 
   /**
@@ -168,6 +193,63 @@ public final class MachineBoot {
   public void end() {
     over = true;
     frozen.clear();
+    time.processEnded();
+  }
+
+  /** Adapts this process to {@link InjectedProcess}. */
+  private final class Injected implements InjectedProcess {
+    private final Random random;
+
+    Injected(long seed) {
+      random = new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    @Override
+    public void execute(Runnable callback) {
+      MachineBoot.this.execute(callback);
+    }
+
+    @Override
+    public boolean isSimulationThread() {
+      return time.isSimulationThread();
+    }
+
+    @Override
+    public void schedule(long ownNanos, Runnable task) {
+      after(machine.virtualDuration(Math.min(ownNanos, LONGEST_NANOS)), task);
+    }
+
+    @Override
+    public void block(BooleanSupplier done, long ownNanos) {
+      boolean endless = ownNanos > LONGEST_NANOS;
+      if (CURRENT.get() == null) {
+        time.pumping(
+            () -> {
+              time.runAllReady();
+              return true;
+            });
+        if (endless && !done.getAsBoolean()) {
+          throw new AssertionError(
+              "join() or get() would block for ever, because the simulation runs on the thread of"
+                  + " the test. Pass the stage to cluster.await instead");
+        }
+        return;
+      }
+      long limit = endless ? STUCK_NANOS : machine.virtualDuration(ownNanos);
+      time.awaitUntil(() -> over || done.getAsBoolean(), time.nowNanos() + limit);
+      if (paused || over) {
+        takeTime(0);
+      }
+      if (endless && !done.getAsBoolean()) {
+        machine.world().problem(machine.name() + " has been blocked on a stage for ten minutes");
+        machine.world().check();
+      }
+    }
+
+    @Override
+    public Random random() {
+      return random;
+    }
   }
 
   /** Adapts this process to {@link Wires.Owner}. */

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.fullstack.process;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueType;
 import java.util.HashMap;
@@ -12,6 +13,8 @@ import java.util.Map;
  * The results are cached, because merging configurations is a noticeable cost in short runs.
  */
 public final class VirtualConfigurations {
+  private static final String ARTERY = "pekko.remote.artery.";
+
   /**
    * The cached results. They are keyed by the identity of the overrides, because comparing two
    * configurations costs as much as building one.
@@ -24,7 +27,35 @@ public final class VirtualConfigurations {
    */
   public Config of(Config overrides, ClassLoader loader) {
     return made.computeIfAbsent(
-        overrides, given -> onVirtualTime(given.withFallback(ConfigFactory.load(loader))));
+        overrides, given -> onVirtualTime(resolved(given.withFallback(application(loader)))));
+  }
+
+  /**
+   * Loads the application's configuration. It may take values from variables that only production
+   * sets. Most of those are hidden by the overrides, or are the addresses of Artery.
+   */
+  private static Config application(ClassLoader loader) {
+    try {
+      return ConfigFactory.load(loader);
+    } catch (ConfigException.UnresolvedSubstitution unset) {
+      Config reference = ConfigFactory.defaultReference(loader);
+      return reference
+          .withOnlyPath(ARTERY + "canonical")
+          .withFallback(reference.withOnlyPath(ARTERY + "bind"))
+          .withFallback(ConfigFactory.defaultOverrides(loader))
+          .withFallback(ConfigFactory.defaultApplication(loader))
+          .withFallback(ConfigFactory.defaultReferenceUnresolved(loader));
+    }
+  }
+
+  private static Config resolved(Config config) {
+    try {
+      return config.resolve();
+    } catch (ConfigException.UnresolvedSubstitution unset) {
+      throw new IllegalArgumentException(
+          unset.getMessage() + ". Give the test kit a value, as in config(\"NAME = value\")",
+          unset);
+    }
   }
 
   private static Config onVirtualTime(Config config) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -18,13 +19,6 @@ import scala.concurrent.CanAwait;
 public final class VirtualTime {
   /** More steps than this at one instant indicate an endless loop. */
   private static final long MOST_AT_ONE_INSTANT = 2_000_000;
-
-  private static final String ELSEWHERE =
-      "an actor got a message from a thread outside the simulation, so the seed cannot repeat this"
-          + " run. Either the application starts a thread, or it uses the result of Pekko's ask in"
-          + " Java (AskPattern, or ask and askWithStatus of an ActorContext). That result arrives"
-          + " on a thread of the JDK. Replace the ask with tell and a message adapter, or call"
-          + " pipeToSelf with a CompletionStage from pekko-raft";
 
   /** A scheduled event. Events for the same instant run in the order of scheduling. */
   private record Due(long nanos, long sequence, Runnable what) {}
@@ -42,7 +36,8 @@ public final class VirtualTime {
   private boolean anyOrder = true;
   private long overtaken;
   private Thread thread = Thread.currentThread();
-  private volatile boolean calledFromOtherThread;
+  private final RealThreads realThreads = new RealThreads();
+  private int processes;
   private long nowNanos;
   private long sequence;
   private long steps;
@@ -58,18 +53,66 @@ public final class VirtualTime {
    */
   public <T> T pumping(Supplier<T> code) {
     thread = Thread.currentThread();
+    if (processes > 0) {
+      Injection.enterThread(MachineBoot::injectedOrNull);
+      RealThreads.watchThisThread();
+    }
     return BlockContext.withBlockContext(new Pumping(), code::get);
   }
 
   private final class Pumping implements BlockContext {
     @Override
     public <T> T blockOn(scala.Function0<T> thunk, CanAwait permission) {
-      runLogging();
-      while (!ready.isEmpty()) {
-        runOneReady();
-      }
+      runAllReady();
       return thunk.apply();
     }
+  }
+
+  /** Runs tasks until none is ready. No time passes. */
+  void runAllReady() {
+    runLogging();
+    while (!ready.isEmpty()) {
+      runOneReady();
+    }
+  }
+
+  void processStarted() {
+    processes++;
+  }
+
+  /** After its last process, a simulation leaves the thread as it was for other tests. */
+  void processEnded() {
+    if (--processes == 0) {
+      Injection.leaveThread();
+    }
+  }
+
+  boolean isSimulationThread() {
+    return Thread.currentThread() == thread;
+  }
+
+  /** Returns whether the caller is on the simulation's thread. If not, the run will fail. */
+  boolean admitsCaller() {
+    boolean admitted = isSimulationThread();
+    if (!admitted) {
+      realThreads.intruded();
+    }
+    return admitted;
+  }
+
+  /** Fails the run if a real thread completes this stage. */
+  public void watch(CompletableFuture<?> stage) {
+    // allOf gives a plain stage, whose callbacks run on the thread that completes it.
+    var unused = CompletableFuture.allOf(stage).handle((nothing, failure) -> admitsCaller());
+  }
+
+  RealThreads realThreads() {
+    return realThreads;
+  }
+
+  /** Throws an {@link AssertionError} if work has escaped to a real thread and has come back. */
+  public void checkThreads() {
+    realThreads.check();
   }
 
   /** Sets a condition that stops the event loop. */
@@ -101,10 +144,8 @@ public final class VirtualTime {
   }
 
   void ready(Runnable task) {
-    if (Thread.currentThread() == thread) {
+    if (admitsCaller()) {
       ready.add(task);
-    } else {
-      calledFromOtherThread = true;
     }
   }
 
@@ -136,9 +177,7 @@ public final class VirtualTime {
    */
   boolean step(long endNanos) {
     runLogging();
-    if (calledFromOtherThread) {
-      throw new AssertionError(ELSEWHERE);
-    }
+    realThreads.checkQuickly();
     if (stopped.getAsBoolean()) {
       return false;
     }
@@ -197,7 +236,7 @@ public final class VirtualTime {
     return pumping(() -> awaitUntil(condition, end));
   }
 
-  private boolean awaitUntil(BooleanSupplier condition, long end) {
+  boolean awaitUntil(BooleanSupplier condition, long end) {
     while (!condition.getAsBoolean()) {
       if (!step(end)) {
         goTo(end);
