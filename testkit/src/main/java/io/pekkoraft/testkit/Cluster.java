@@ -122,6 +122,7 @@ public final class Cluster extends MessagesInHand {
     super(simulation);
     this.simulation = simulation;
     this.logs = new WrittenLogs(simulation);
+    simulation.onUse(requests::takeOver);
     Pictures.made(() -> Picture.of(handle()));
   }
 

@@ -47,6 +47,7 @@ abstract class MessagesInHand {
 
   /** Records a step of the test, so that a failure report can list it. */
   final void step(String text) {
+    simulation.use();
     simulation.story().step(text);
   }
 

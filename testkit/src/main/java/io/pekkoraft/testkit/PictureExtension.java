@@ -2,6 +2,7 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.Pictures.Wanted;
+import io.pekkoraft.testkit.search.KitOptions;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -31,6 +32,7 @@ public final class PictureExtension
    */
   @Override
   public void beforeEach(ExtensionContext context) {
+    KitOptions.check();
     if (!Pictures.isScenario()) {
       Pictures.beginScenario();
     }

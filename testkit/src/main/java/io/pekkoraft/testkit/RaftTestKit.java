@@ -182,6 +182,11 @@ public final class RaftTestKit {
     return copy;
   }
 
+  @InternalApi
+  public boolean isStrict() {
+    return strict;
+  }
+
   /**
    * Returns a copy with another number of members, which are named a, b, c and so on.
    *

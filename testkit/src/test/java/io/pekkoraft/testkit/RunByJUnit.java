@@ -22,10 +22,16 @@ public final class RunByJUnit {
    */
   public static TestExecutionSummary run(
       Class<?> type, String method, String property, String value, Class<?>... parameters) {
-    LauncherDiscoveryRequest request =
-        LauncherDiscoveryRequestBuilder.request()
-            .selectors(selectMethod(type, method, parameters))
-            .build();
+    return run(
+        LauncherDiscoveryRequestBuilder.request().selectors(selectMethod(type, method, parameters)),
+        property,
+        value);
+  }
+
+  /** Runs the tests of a request, while a system property is set. */
+  public static TestExecutionSummary run(
+      LauncherDiscoveryRequestBuilder tests, String property, String value) {
+    LauncherDiscoveryRequest request = tests.build();
     SummaryGeneratingListener summary = new SummaryGeneratingListener();
     String before = System.getProperty(property);
     set(property, value);

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class Requests {
   private static final long POLL_MILLIS = 2;
 
-  private record Request(CompletableFuture<?> answer, Runnable begin) {}
+  private record Request(CompletableFuture<?> answer, Runnable begin, Thread caller) {}
 
   private final Cluster cluster;
-  private final Thread owner = Thread.currentThread();
+  private volatile Thread owner = Thread.currentThread();
   private final BlockingQueue<Request> waiting = new LinkedBlockingQueue<>();
   private final List<CompletableFuture<?>> open = new ArrayList<>();
 
@@ -34,10 +34,27 @@ public final class Requests {
 
   /** Starts the request at once if the caller is the simulation thread, and otherwise queues it. */
   void enter(CompletableFuture<?> answer, Runnable begin) {
-    if (Thread.currentThread() == owner) {
-      begin(new Request(answer, begin));
+    Request request = new Request(answer, begin, Thread.currentThread());
+    if (request.caller().equals(owner)) {
+      begin(request);
     } else {
-      waiting.add(new Request(answer, begin));
+      waiting.add(request);
+    }
+  }
+
+  /**
+   * Makes the caller the simulation thread, and starts the requests that it has made before. JUnit
+   * moves a test to another thread to enforce a timeout.
+   */
+  public void takeOver() {
+    Thread thread = Thread.currentThread();
+    if (!thread.equals(owner)) {
+      owner = thread;
+      for (Request request : List.copyOf(waiting)) {
+        if (request.caller().equals(thread) && waiting.remove(request)) {
+          begin(request);
+        }
+      }
     }
   }
 
@@ -60,6 +77,7 @@ public final class Requests {
    * @param limit the timeout, in real time
    */
   public <T> T serving(Callable<T> blocking, Duration limit) {
+    takeOver();
     FutureTask<T> task = new FutureTask<>(blocking);
     Thread thread = new Thread(task, "waits-for-a-simulated-cluster");
     thread.setDaemon(true);

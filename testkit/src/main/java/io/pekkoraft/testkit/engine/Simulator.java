@@ -39,6 +39,7 @@ public final class Simulator {
   private final SimulatedOperations operations = new SimulatedOperations(this);
   private final String replay;
   private final long seed;
+  private Runnable onUse = () -> {};
   private final Story story = new Story(this::nowNanos);
   private final GroupIdentity group = new GroupIdentity("simulated", "group", 1);
   private final Configuration founding;
@@ -389,12 +390,23 @@ public final class Simulator {
     }
   }
 
+  /** Sets the action that {@link #use} runs. */
+  public void onUse(Runnable action) {
+    onUse = action;
+  }
+
+  /** Announces that the test is about to act on the simulation, from the calling thread. */
+  public void use() {
+    onUse.run();
+  }
+
   /** Lets time pass. */
   public void elapse(Duration time) {
     runUntil(nowNanos + time.toNanos());
   }
 
   public void runUntil(long timeNanos) {
+    use();
     for (EventQueue.Event next = queue.peek();
         next != null && next.timeNanos() <= timeNanos;
         next = queue.peek()) {
@@ -409,6 +421,7 @@ public final class Simulator {
    * @return false if the condition did not become true within {@code limit}
    */
   public boolean await(BooleanSupplier condition, Duration limit) {
+    use();
     long end = nowNanos + limit.toNanos();
     while (!condition.getAsBoolean()) {
       EventQueue.Event next = queue.peek();

@@ -12,6 +12,7 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Builds an {@link ApplicationCluster}, which runs several processes of an application on virtual
@@ -103,6 +104,11 @@ public final class ApplicationTestKit {
     ApplicationTestKit copy = copy();
     copy.strict = true;
     return copy;
+  }
+
+  @InternalApi
+  public boolean isStrict() {
+    return strict;
   }
 
   /**

@@ -5,7 +5,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.lang.reflect.Method;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * The JUnit extension that passes an {@link ApplicationCluster} to a test method. {@link
@@ -28,7 +28,7 @@ public final class ApplicationExtension extends ClusterExtension {
           ApplicationCluster.class,
           ApplicationTest.class,
           ApplicationExtension::seeds,
-          DeclaredKit::ofApplicationTest);
+          (method, instances) -> DeclaredKit.ofApplicationTest(instances));
 
   /** Used by {@link ApplicationTest}, which takes the kit from the test class. */
   ApplicationExtension() {
@@ -36,7 +36,7 @@ public final class ApplicationExtension extends ClusterExtension {
   }
 
   private ApplicationExtension(ApplicationTestKit kit) {
-    super(KIND, instance -> new SeededKit.OfApplication(kit), false);
+    super(KIND, instances -> new SeededKit.OfApplication(kit), false);
   }
 
   /**
@@ -48,9 +48,8 @@ public final class ApplicationExtension extends ClusterExtension {
   }
 
   private static LongStream seeds(Method test) {
-    @Nullable ApplicationTest annotation = test.getAnnotation(ApplicationTest.class);
-    return annotation == null
-        ? LongStream.empty()
-        : Seeds.wanted(annotation.seeds(), annotation.firstSeed());
+    ApplicationTest annotation =
+        AnnotationSupport.findAnnotation(test, ApplicationTest.class).orElseThrow();
+    return Seeds.wanted(annotation.seeds(), annotation.firstSeed());
   }
 }

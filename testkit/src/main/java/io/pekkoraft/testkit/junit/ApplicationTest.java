@@ -23,9 +23,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <p>The test class needs exactly one field of type {@link
- * io.pekkoraft.testkit.fullstack.ApplicationTestKit}, static or not. The seed of that kit is
- * ignored. JUnit creates a new instance of the class for each seed, so keep the state of a run in
- * instance fields.
+ * io.pekkoraft.testkit.fullstack.ApplicationTestKit}, static or not. The field may also be in a
+ * superclass, or in the class around a {@code Nested} one, and the nearest counts. The seed of that
+ * kit is ignored. JUnit creates a new instance of the class for each seed, so keep the state of a
+ * run in instance fields.
  *
  * <p>A failure names its seed, and {@code -Draft.seed=17} runs only that seed. {@code
  * -Draft.seeds=1000} and {@code -Draft.seed.first=500} override the values of the annotation.
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ApplicationExtension.class)
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @StableApi
 public @interface ApplicationTest {
 

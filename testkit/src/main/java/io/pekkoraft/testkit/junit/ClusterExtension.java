@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.junit;
 
+import io.pekkoraft.testkit.search.KitOptions;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -8,16 +9,21 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.Extension;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * The base of {@link RaftExtension} and {@link ApplicationExtension}. It passes a new cluster to
@@ -36,47 +42,68 @@ class ClusterExtension
    * @param cluster the type of the test's parameter
    * @param annotation the annotation of tests that run once per seed
    * @param seeds returns the seeds of an annotated method
-   * @param declared takes a test's method and class, and returns a function that finds the test kit
-   *     of a test instance
+   * @param declared finds the kit of an annotated method, given the test's instances
    */
   record Kind(
       Class<?> cluster,
       Class<? extends Annotation> annotation,
       Function<Method, LongStream> seeds,
-      BiFunction<Method, Class<?>, Function<Object, SeededKit>> declared) {}
+      BiFunction<Method, List<Object>, SeededKit> declared) {}
 
   private final Kind kind;
-  private final @Nullable Function<Object, SeededKit> kit;
+  private final @Nullable Function<List<Object>, SeededKit> kit;
   private final boolean forOneSeed;
 
   /**
-   * @param kit returns the kit for a test instance. It is null if the extension only creates one
-   *     invocation of the test for each seed
+   * @param kit returns the kit for a test instance and its enclosing instances. It is null if the
+   *     extension only creates one invocation of the test for each seed
    * @param forOneSeed false if the extension serves plain {@code @Test} methods
    */
-  ClusterExtension(Kind kind, @Nullable Function<Object, SeededKit> kit, boolean forOneSeed) {
+  ClusterExtension(Kind kind, @Nullable Function<List<Object>, SeededKit> kit, boolean forOneSeed) {
     this.kind = kind;
     this.kit = kit;
     this.forOneSeed = forOneSeed;
   }
 
   private boolean isAnnotated(ExtensionContext context) {
-    return context.getRequiredTestMethod().isAnnotationPresent(kind.annotation());
+    return AnnotationSupport.isAnnotated(context.getTestMethod(), kind.annotation());
   }
 
   // --- one invocation per seed
 
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
-    return kit == null && isAnnotated(context);
+    if (kit != null || !isAnnotated(context)) {
+      return false;
+    }
+    refuseOtherTestAnnotations(context.getRequiredTestMethod());
+    return true;
+  }
+
+  /** JUnit would run the method for each annotation separately, and not for their combinations. */
+  private void refuseOtherTestAnnotations(Method method) {
+    for (Annotation annotation : method.getAnnotations()) {
+      Class<? extends Annotation> type = annotation.annotationType();
+      if (type != kind.annotation()
+          && !AnnotationSupport.isAnnotated(type, kind.annotation())
+          && (type == Test.class
+              || AnnotationSupport.isAnnotated(type, Test.class)
+              || AnnotationSupport.isAnnotated(type, TestTemplate.class))) {
+        throw new ExtensionConfigurationException(
+            ("@%1$s cannot be combined with @%2$s, because JUnit runs the method for each of them"
+                    + " separately. To repeat the test, set seeds. To give it parameters, use a"
+                    + " @ParameterizedClass, or leave out @%1$s and register RaftExtension.of(kit)"
+                    + " or ApplicationExtension.of(kit)")
+                .formatted(kind.annotation().getSimpleName(), type.getSimpleName()));
+      }
+    }
   }
 
   @Override
   public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(
       ExtensionContext context) {
     Method method = context.getRequiredTestMethod();
-    Function<Object, SeededKit> declared =
-        kind.declared().apply(method, context.getRequiredTestClass());
+    KitOptions.check();
     return kind.seeds()
         .apply(method)
         .mapToObj(
@@ -84,7 +111,9 @@ class ClusterExtension
                 new OneSeed(
                     seed,
                     new ClusterExtension(
-                        kind, instance -> declared.apply(instance).seed(seed), true)));
+                        kind,
+                        instances -> kind.declared().apply(method, instances).seed(seed),
+                        true)));
   }
 
   private record OneSeed(long seed, Extension extension) implements TestTemplateInvocationContext {
@@ -112,26 +141,41 @@ class ClusterExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return serves(context) && parameter.getParameter().getType() == kind.cluster();
+    if (parameter.getParameter().getType() != kind.cluster()) {
+      return false;
+    }
+    if (context.getTestMethod().isEmpty() || context.getTestInstance().isEmpty()) {
+      throw new ParameterResolutionException(
+          "each run of a test has a cluster of its own, so only a test method and its @BeforeEach"
+              + " and @AfterEach methods can take one; share the kit in a field instead");
+    }
+    return serves(context);
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return store(context)
-        .getOrComputeIfAbsent(
-            context.getUniqueId(), id -> new SeedSearch(this, context), SeedSearch.class)
-        .cluster();
+    SeedSearch search = search(context);
+    if (search == null) {
+      SeededKit first = kit(context.getRequiredTestInstances().getAllInstances());
+      if (!forOneSeed) {
+        KitOptions.check();
+        Seeds.warnIfOtherThan(first.seed(), context.getRequiredTestClass());
+      }
+      search = new SeedSearch(this, context, first);
+      store(context).put(context.getUniqueId(), search);
+    }
+    return search.cluster();
   }
 
   private ExtensionContext.Store store(ExtensionContext context) {
     return context.getStore(Namespace.create(ClusterExtension.class, kind.cluster()));
   }
 
-  SeededKit kit(Object testInstance) {
+  SeededKit kit(List<Object> instances) {
     if (kit == null) {
       throw new IllegalStateException("this extension has no kit to start a cluster with");
     }
-    return kit.apply(testInstance);
+    return kit.apply(instances);
   }
 
   private @Nullable SeedSearch search(ExtensionContext context) {

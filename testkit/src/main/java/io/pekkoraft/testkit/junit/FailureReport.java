@@ -3,16 +3,21 @@ package io.pekkoraft.testkit.junit;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.Picture;
 import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.search.BuildTool;
+import io.pekkoraft.testkit.search.KitOptions;
 import io.pekkoraft.testkit.search.RunResult;
+import io.pekkoraft.testkit.search.Story;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.AnnotationSupport;
 import org.opentest4j.MultipleFailuresError;
 
 /**
@@ -25,7 +30,11 @@ final class FailureReport {
 
   /** Matches library classes, such as assertions, that throw on behalf of their callers. */
   private static final Pattern LIBRARY =
-      Pattern.compile("(java|jdk|scala|kotlin|org\\.(junit|assertj|hamcrest|scalatest))\\.");
+      Pattern.compile(
+          "(java|jdk|scala|kotlin|org\\.(junit|assertj|hamcrest|scalatest))\\."
+              + "|io\\.pekkoraft\\.testkit\\.fullstack\\.VirtualWorld$");
+
+  private static final Pattern ASSERTJ = Pattern.compile("(?s)\n[Ee]xpect(ing|ed).*");
 
   /** A suppressed exception that adds the report to a failure's stack trace. */
   private static final class HowToSeeItAgain extends RuntimeException {
@@ -43,12 +52,18 @@ final class FailureReport {
   }
 
   private final long seed;
+  private final String replay;
   private final ExtensionContext context;
   private final HowToSeeItAgain note = new HowToSeeItAgain();
 
   FailureReport(long seed, ExtensionContext context) {
     this.seed = seed;
     this.context = context;
+    this.replay =
+        BuildTool.command(
+            context.getRequiredTestClass(),
+            context.getRequiredTestMethod().getName(),
+            "-D" + KitOptions.SEED + "=" + seed);
   }
 
   String name() {
@@ -59,7 +74,7 @@ final class FailureReport {
 
   /** Returns the command that repeats this test with this seed. */
   String replay() {
-    return "mvn test -Dtest='" + name() + "' -Draft.seed=" + seed;
+    return replay;
   }
 
   /**
@@ -106,24 +121,54 @@ final class FailureReport {
   }
 
   /**
-   * Returns a key that is equal for two failures if they violate the same invariant, or occur at
-   * the same line of the test. The values in their messages may differ.
+   * Returns a key that is equal for two failures if they violate the same invariant, or come from
+   * the same assertion in the same line of the test. The values in their messages may differ.
    */
   String kindOf(Throwable failure) {
     if (failure instanceof InvariantViolation violation) {
-      return violation.invariant().replaceAll("\\b(\\d+|[a-z])\\b", "");
+      boolean wait = String.valueOf(violation.getMessage()).contains(Story.WAITED);
+      return violation.invariant().replaceAll("\\b(\\d+|[a-z])\\b", "")
+          + (wait ? linesOfTest(failure) : "");
     }
     if (failure instanceof MultipleFailuresError several && several.hasFailures()) {
       return kindOf(several.getFailures().get(0));
     }
-    return failure.getClass().getName() + origin(failure) + linesOfTest(failure);
+    Throwable cause = failure.getCause();
+    return origin(failure) + linesOfTest(failure) + (cause == null ? "" : origin(cause));
   }
 
-  /** Returns the line that has failed, which may be in a helper of the test. */
-  private static Optional<StackTraceElement> origin(Throwable failure) {
-    return Arrays.stream(failure.getStackTrace())
-        .filter(frame -> !LIBRARY.matcher(frame.getClassName()).lookingAt())
-        .findFirst();
+  /**
+   * Names the exception, the line that has failed, which may be in a helper of the test, and the
+   * assertion that this line has called. One line may hold a chain of assertions.
+   */
+  private static String origin(Throwable failure) {
+    StackTraceElement[] frames = failure.getStackTrace();
+    int line = 0;
+    while (line < frames.length && LIBRARY.matcher(frames[line].getClassName()).lookingAt()) {
+      line++;
+    }
+    return failure.getClass().getName()
+        + (line < frames.length ? frames[line] : "")
+        + (line > 0 ? frames[line - 1].getMethodName() : "")
+        + wording(failure);
+  }
+
+  /**
+   * Returns a message of AssertJ without its values. AssertJ removes its own methods from a stack
+   * trace, so only the wording tells its assertions apart. Its values are on indented lines, or
+   * follow a colon or a bracket.
+   */
+  private static String wording(Throwable failure) {
+    Matcher expectation = ASSERTJ.matcher(String.valueOf(failure.getMessage()));
+    return failure instanceof AssertionError && expectation.find()
+        ? expectation
+            .group()
+            .lines()
+            .filter(line -> line.matches("\\p{Alpha}.*"))
+            .map(line -> line.replaceAll("[^\\p{Alpha} ].*", ""))
+            .limit(2)
+            .collect(Collectors.joining("|"))
+        : "";
   }
 
   private List<String> linesOfTest(Throwable failure) {
@@ -149,8 +194,20 @@ final class FailureReport {
     }
   }
 
+  /** Tells apart the invocations of a parameterized or repeated test, which share their seeds. */
+  private String invocations() {
+    boolean seeded =
+        AnnotationSupport.isAnnotated(context.getTestMethod(), RaftTest.class)
+            || AnnotationSupport.isAnnotated(context.getTestMethod(), ApplicationTest.class);
+    return Pattern.compile((seeded ? "class-template" : "") + "-invocation:#(\\d+)")
+        .matcher(context.getUniqueId())
+        .results()
+        .map(number -> "-" + number.group(1))
+        .collect(Collectors.joining());
+  }
+
   private Path write(Picture picture) {
-    String name = name().replace('#', '-') + "-" + seed;
+    String name = name().replace('#', '-') + invocations() + "-" + seed;
     Path file = Pictures.file(name).toAbsolutePath();
     picture.titled(name).writeTo(file);
     return file;

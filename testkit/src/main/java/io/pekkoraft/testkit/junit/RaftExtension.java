@@ -5,7 +5,7 @@ import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.RaftTestKit;
 import java.lang.reflect.Method;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * The JUnit extension that passes a {@link Cluster} to a test method. {@link RaftTest} uses it
@@ -31,7 +31,7 @@ public final class RaftExtension extends ClusterExtension {
   }
 
   private RaftExtension(RaftTestKit kit) {
-    super(KIND, instance -> new SeededKit.OfRaft(kit), false);
+    super(KIND, instances -> new SeededKit.OfRaft(kit), false);
   }
 
   /**
@@ -42,9 +42,7 @@ public final class RaftExtension extends ClusterExtension {
   }
 
   private static LongStream seeds(Method test) {
-    @Nullable RaftTest annotation = test.getAnnotation(RaftTest.class);
-    return annotation == null
-        ? LongStream.empty()
-        : Seeds.wanted(annotation.seeds(), annotation.firstSeed());
+    RaftTest annotation = AnnotationSupport.findAnnotation(test, RaftTest.class).orElseThrow();
+    return Seeds.wanted(annotation.seeds(), annotation.firstSeed());
   }
 }

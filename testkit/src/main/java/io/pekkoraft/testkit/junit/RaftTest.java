@@ -27,10 +27,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }</pre>
  *
  * <p>For more options, omit {@link #stateMachine} and give the test class exactly one field of type
- * {@link io.pekkoraft.testkit.RaftTestKit}, static or not. The seed of that kit is ignored. If the
- * annotation names no state machine or replicated state, and the class has no such field, the test
- * runs only the Raft {@link io.pekkoraft.testkit.RaftTestKit#protocol protocol}, with a built-in
- * state machine.
+ * {@link io.pekkoraft.testkit.RaftTestKit}, static or not. The field may also be in a superclass,
+ * or in the class around a {@code Nested} one, and the nearest counts. The seed of that kit is
+ * ignored. If the annotation names no state machine or replicated state, and the class has no such
+ * field, the test runs only the Raft {@link io.pekkoraft.testkit.RaftTestKit#protocol protocol},
+ * with a built-in state machine.
  *
  * <p>A failure names its seed, and {@code -Draft.seed=17} runs only that seed. {@code
  * -Draft.seeds=1000} and {@code -Draft.seed.first=500} override the values of the annotation.
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(RaftExtension.class)
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @StableApi
 public @interface RaftTest {
 

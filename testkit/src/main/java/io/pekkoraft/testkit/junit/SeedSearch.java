@@ -2,11 +2,18 @@ package io.pekkoraft.testkit.junit;
 
 import io.pekkoraft.testkit.search.Choices;
 import io.pekkoraft.testkit.search.FailureShrinker;
+import io.pekkoraft.testkit.search.KitOptions;
 import io.pekkoraft.testkit.search.OrderTree;
 import io.pekkoraft.testkit.search.RunResult;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.AnnotationSupport;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -15,23 +22,35 @@ import org.opentest4j.TestAbortedException;
  * fails, this class shrinks the run to fewer steps, and reports the failure.
  */
 final class SeedSearch {
-  private static final long SHRINK_SECONDS = 30;
+  private static final String OLD_JUNIT =
+      "The test kit needs JUnit 5.11 or newer to run a test again, for another order or to shrink"
+          + " a failure. This JUnit is "
+          + Objects.toString(Test.class.getPackage().getImplementationVersion(), "older")
+          + ".";
+  private static final String FACTORY =
+      "The test kit cannot run the dynamic tests of a @TestFactory again, for another order or to"
+          + " shrink a failure. Use @RaftTest, @ApplicationTest or @ParameterizedTest.";
 
   private final ClusterExtension extension;
   private final ExtensionContext context;
+  private final SeededKit kit;
   private final FailureReport report;
-  private final Duration shrinkLimit =
-      Duration.ofSeconds(
-          Objects.requireNonNullElse(Seeds.property("raft.shrink.seconds"), SHRINK_SECONDS));
+  private final Duration timeout;
   private final TestRun first;
-  private TestRun current;
+  private volatile TestRun current;
 
-  SeedSearch(ClusterExtension extension, ExtensionContext context) {
+  SeedSearch(ClusterExtension extension, ExtensionContext context, SeededKit kit) {
     this.extension = extension;
     this.context = context;
-    SeededKit kit = extension.kit(context.getRequiredTestInstance());
+    this.kit = kit;
     report = new FailureReport(kit.seed(), context);
-    first = new TestRun(Choices.Plan.first(kit.seed()), () -> kit.start(report.replay()), true);
+    timeout =
+        MethodTimeout.ofTest(context)
+            .map(MethodTimeout::limit)
+            .orElse(ChronoUnit.FOREVER.getDuration());
+    first =
+        new TestRun(
+            Choices.Plan.first(kit.seed()), () -> kit.start(report.replay()), true, timeout);
     current = first;
   }
 
@@ -79,11 +98,21 @@ final class SeedSearch {
     }
   }
 
+  private boolean isFactory() {
+    return AnnotationSupport.isAnnotated(context.getTestMethod(), TestFactory.class);
+  }
+
   private void otherOrders() {
     OrderTree orders = first.plan().orders();
     while (orders.next()) {
+      if (orders.runs() == 1) {
+        checkRepeatable();
+      }
       TestRun run = again(first.plan(), false);
       Throwable failure = run.result().failure();
+      if (TestCopy.needsNewerJUnit(failure)) {
+        throw new ExtensionConfigurationException(OLD_JUNIT);
+      }
       if (failure != null) {
         explain(run);
         report.attachTo(failure);
@@ -96,15 +125,48 @@ final class SeedSearch {
     if (orders.isUsed()) {
       System.out.println(
           report.name() + " with seed " + first.plan().seed() + " " + orders.summary());
+      System.out.print(orders.runs() > 1 ? otherExtensions() : "");
     }
+  }
+
+  private void checkRepeatable() {
+    if (isFactory()) {
+      throw new ExtensionConfigurationException(FACTORY);
+    }
+    if (kit.isStrict() && !otherExtensions().isEmpty()) {
+      throw new ExtensionConfigurationException(
+          "A strict kit does not search this test's orders. " + otherExtensions().strip());
+    }
+  }
+
+  private String otherExtensions() {
+    List<String> names = SharedFixtures.extensions(context);
+    return names.isEmpty()
+        ? ""
+        : "JUnit calls "
+            + String.join(" and ", names)
+            + " only once for all runs of a seed, so one run may see the state of another. Set up"
+            + " that state in @BeforeEach instead.\n";
+  }
+
+  /** Returns a warning if an earlier run may have caused a failure. */
+  private String sharedState() {
+    return otherExtensions()
+        + (new TestCopy(context).sharesAnInstance()
+            ? "With the lifecycle PER_CLASS, all runs share the test's fields. This report is true"
+                + " only if @BeforeEach resets them.\n"
+            : "");
   }
 
   private void explain(TestRun run) {
     OrderTree orders = first.plan().orders();
     String order = orders.isUsed() ? " in order " + (orders.runs() + 1) : "";
     RunResult result = run.result();
-    if (!result.isShrinkable()) {
-      report.describe(result, order, "", run.picture());
+    Throwable failure = Objects.requireNonNull(result.failure());
+    if (!result.isShrinkable() || MethodTimeout.hasCaused(failure)) {
+      report.describe(result, order, sharedState(), run.picture());
+    } else if (isFactory()) {
+      report.describe(result, order, FACTORY + "\n", run.picture());
     } else if (FailedSeedLimit.hasFailed(context)) {
       report.describe(
           result,
@@ -112,19 +174,28 @@ final class SeedSearch {
           "Only the first failed seed is shrunk. Replay this one to shrink it.\n",
           run.picture());
     } else {
-      String kind = report.kindOf(Objects.requireNonNull(result.failure()));
-      FailureShrinker.Shrunk shrunk =
-          new FailureShrinker(
-                  result,
-                  plan -> again(plan, false).result(),
-                  other -> report.kindOf(other).equals(kind),
-                  shrinkLimit)
-              .shrink();
-      Choices.Plan plan = shrunk.plan();
-      report.describe(
-          shrunk.run(), order, shrunk.advice(), (plan == null ? run : again(plan, true)).picture());
+      shrink(run, report.kindOf(failure), order);
     }
     report.print();
+  }
+
+  private void shrink(TestRun run, String kind, String order) {
+    Long seconds = KitOptions.number(KitOptions.SHRINK_SECONDS);
+    FailureShrinker.Shrunk shrunk =
+        new FailureShrinker(
+                run.result(),
+                plan -> again(plan, false).result(),
+                other -> report.kindOf(other).equals(kind),
+                kit.runsForShrinking(),
+                seconds == null ? null : Duration.ofSeconds(seconds))
+            .shrink();
+    String advice =
+        TestCopy.needsNewerJUnit(current.result().failure())
+            ? OLD_JUNIT + "\n"
+            : shrunk.advice() + sharedState();
+    Choices.Plan plan = shrunk.plan();
+    report.describe(
+        shrunk.run(), order, advice, (plan == null ? run : again(plan, true)).picture());
   }
 
   private TestRun again(Choices.Plan plan, boolean drawn) {
@@ -134,10 +205,11 @@ final class SeedSearch {
             plan,
             () ->
                 copy.counterpart(extension)
-                    .kit(copy.instance())
+                    .kit(copy.instances())
                     .seed(plan.seed())
                     .start(report.replay()),
-            drawn);
+            drawn,
+            timeout);
     copy.run(current);
     return current;
   }

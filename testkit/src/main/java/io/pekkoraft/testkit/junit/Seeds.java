@@ -1,7 +1,8 @@
 package io.pekkoraft.testkit.junit;
 
+import io.pekkoraft.testkit.search.KitOptions;
+import java.util.Arrays;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
 /** Selects a test's seeds. System properties override the values of the annotation. */
@@ -10,16 +11,19 @@ final class Seeds {
   private Seeds() {}
 
   /**
-   * @throws ExtensionConfigurationException if a property is not a number, or the number of seeds
-   *     is less than 1
+   * @throws ExtensionConfigurationException if the number of seeds is less than 1
    */
   static LongStream wanted(int annotated, long firstAnnotated) {
-    Long only = property("raft.seed");
+    Long only = KitOptions.number(KitOptions.SEED);
+    Long first = KitOptions.number(KitOptions.FIRST_SEED);
+    Long seeds = KitOptions.number(KitOptions.SEEDS);
     if (only != null) {
+      if (first != null || seeds != null) {
+        KitOptions.warn(
+            "-Draft.seed runs one seed, so -Draft.seeds and -Draft.seed.first have no effect.");
+      }
       return LongStream.of(only);
     }
-    Long first = property("raft.seed.first");
-    Long seeds = property("raft.seeds");
     long from = first != null ? first : firstAnnotated;
     long count = seeds != null ? seeds : annotated;
     if (count < 1) {
@@ -28,13 +32,13 @@ final class Seeds {
     return LongStream.range(from, from + count);
   }
 
-  static @Nullable Long property(String name) {
-    String value = System.getProperty(name);
-    try {
-      return value == null ? null : Long.valueOf(value.strip());
-    } catch (NumberFormatException e) {
-      throw new ExtensionConfigurationException(
-          "-D" + name + "=" + value + " is not a number; an example is -Draft.seed=17", e);
+  /** Warns if the options ask for other seeds than the one that a registered kit has fixed. */
+  static void warnIfOtherThan(long fixed, Class<?> test) {
+    if (!Arrays.equals(wanted(1, fixed).limit(2).toArray(), new long[] {fixed})) {
+      KitOptions.warn(
+          test.getSimpleName()
+              + " keeps the seed of its registered kit. The options for seeds apply only to"
+              + " @RaftTest and @ApplicationTest.");
     }
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.junit;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -11,12 +12,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterResolutionException;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
@@ -29,21 +35,27 @@ import org.opentest4j.TestAbortedException;
  * JUnit did the repeating, it would report each run as a separate test.
  */
 final class TestCopy {
+  private static final String AUTO_CLOSE = "org.junit.jupiter.api.AutoClose";
+  private static final String PARAMETER = "org.junit.jupiter.params.Parameter";
+
   private final ExtensionContext context;
   private final List<Object> originals;
 
   /** The instance and its enclosing instances, outermost first. */
   private final List<Object> copies = new ArrayList<>();
 
+  private final List<Executable> cleanUps = new ArrayList<>();
+
   TestCopy(ExtensionContext context) {
     this.context = context;
     this.originals = context.getRequiredTestInstances().getAllInstances();
-    for (Object original : originals) {
-      copies.add(isShared(original) ? original : copy(original));
-    }
   }
 
-  /** Returns whether all tests of the class use this instance, as with the lifecycle PER_CLASS. */
+  /** Returns whether all tests of a class use one instance, as with the lifecycle PER_CLASS. */
+  boolean sharesAnInstance() {
+    return originals.stream().anyMatch(this::isShared);
+  }
+
   @SuppressWarnings("ReferenceEquality")
   private boolean isShared(Object instance) {
     return Stream.iterate(
@@ -55,29 +67,62 @@ final class TestCopy {
         .anyMatch(parent -> parent.getTestInstance().orElse(null) == instance);
   }
 
-  private Object copy(Object original) {
+  private void copy(Object original) throws ReflectiveOperationException, IOException {
+    boolean shared = isShared(original);
+    Object copy = shared ? original : newInstance(original.getClass());
+    copies.add(copy);
+    for (Field field : fields(original)) {
+      Object injected = DeclaredKit.value(field, original);
+      if (AnnotationSupport.isAnnotated(field, TempDir.class) && injected != null) {
+        field.set(copy, emptyDirectory(injected));
+        cleanUps.add(0, () -> field.set(copy, injected));
+      } else if (annotation(field, AUTO_CLOSE).isPresent()) {
+        if (!shared) {
+          cleanUps.add(0, () -> close(field, copy));
+        }
+      } else if (annotation(field, PARAMETER).isPresent()
+          || (field.getAnnotations().length > 0 && DeclaredKit.value(field, copy) == null)) {
+        field.set(copy, injected);
+      }
+    }
+  }
+
+  private Object newInstance(Class<?> type) {
     Constructor<?> constructor =
-        Arrays.stream(original.getClass().getDeclaredConstructors())
+        Arrays.stream(type.getDeclaredConstructors())
             .filter(one -> !one.isSynthetic())
             .findFirst()
             .orElseThrow();
-    Object copy =
-        context.getExecutableInvoker().invoke(constructor, copies.isEmpty() ? null : instance());
-    for (Field field : fields(original)) {
-      Object injected = DeclaredKit.value(field, original);
-      if (field.getAnnotations().length > 0 && DeclaredKit.value(field, copy) == null) {
-        try {
-          field.set(
-              copy,
-              AnnotationSupport.isAnnotated(field, TempDir.class)
-                  ? emptyDirectory(injected)
-                  : injected);
-        } catch (IllegalAccessException | IOException e) {
-          throw new ExtensionConfigurationException("cannot set " + field + " for another run", e);
-        }
-      }
+    return context.getExecutableInvoker().invoke(constructor, copies.isEmpty() ? null : instance());
+  }
+
+  /** Finds an annotation by its name, because not every JUnit has its class. */
+  private static Optional<Annotation> annotation(Field field, String name) {
+    return Arrays.stream(field.getAnnotations())
+        .flatMap(
+            direct ->
+                Stream.concat(
+                    Stream.of(direct), Arrays.stream(direct.annotationType().getAnnotations())))
+        .filter(annotation -> annotation.annotationType().getName().equals(name))
+        .findFirst();
+  }
+
+  private static void close(Field field, Object copy) throws Exception {
+    Object resource = DeclaredKit.value(field, copy);
+    if (resource == null) {
+      return;
     }
-    return copy;
+    String name = ((AutoClose) annotation(field, AUTO_CLOSE).orElseThrow()).value();
+    if (name.equals("close") && resource instanceof AutoCloseable closeable) {
+      closeable.close();
+    } else {
+      // The field's type comes first, because the object's class may be hidden in the JDK.
+      ReflectionSupport.invokeMethod(
+          ReflectionSupport.findMethod(field.getType(), name)
+              .or(() -> ReflectionSupport.findMethod(resource.getClass(), name))
+              .orElseThrow(),
+          resource);
+    }
   }
 
   private static Object emptyDirectory(Object parent) throws IOException {
@@ -93,7 +138,11 @@ final class TestCopy {
         HierarchyTraversalMode.TOP_DOWN);
   }
 
-  Object instance() {
+  List<Object> instances() {
+    return copies;
+  }
+
+  private Object instance() {
     return copies.get(copies.size() - 1);
   }
 
@@ -106,7 +155,7 @@ final class TestCopy {
     for (int i = 0; i < originals.size(); i++) {
       for (Field field : fields(originals.get(i))) {
         if (extension.equals(DeclaredKit.value(field, originals.get(i)))) {
-          return (ClusterExtension) DeclaredKit.value(field, copies.get(i));
+          return (ClusterExtension) Objects.requireNonNull(DeclaredKit.value(field, copies.get(i)));
         }
       }
     }
@@ -118,30 +167,55 @@ final class TestCopy {
     attempt(
         run,
         () -> {
-          for (Object copy : copies) {
-            AnnotationSupport.findAnnotatedMethods(
-                    copy.getClass(), BeforeEach.class, HierarchyTraversalMode.TOP_DOWN)
-                .forEach(method -> invoke(method, copy));
+          for (Object original : originals) {
+            copy(original);
           }
-          invoke(context.getRequiredTestMethod(), instance());
+          for (Object copy : copies) {
+            for (Method method :
+                AnnotationSupport.findAnnotatedMethods(
+                    copy.getClass(), BeforeEach.class, HierarchyTraversalMode.TOP_DOWN)) {
+              invoke(method, copy, MethodTimeout.ofLifecycle(context, method, "beforeeach"));
+            }
+          }
+          invoke(context.getRequiredTestMethod(), instance(), MethodTimeout.ofTest(context));
           run.check();
         });
     for (int i = copies.size() - 1; i >= 0; i--) {
       Object copy = copies.get(i);
-      AnnotationSupport.findAnnotatedMethods(
-              copy.getClass(), AfterEach.class, HierarchyTraversalMode.BOTTOM_UP)
-          .forEach(method -> attempt(run, () -> invoke(method, copy)));
+      for (Method method :
+          AnnotationSupport.findAnnotatedMethods(
+              copy.getClass(), AfterEach.class, HierarchyTraversalMode.BOTTOM_UP)) {
+        attempt(
+            run,
+            () -> invoke(method, copy, MethodTimeout.ofLifecycle(context, method, "aftereach")));
+      }
     }
     run.close();
+    cleanUps.forEach(cleanUp -> attempt(run, cleanUp));
   }
 
-  private void invoke(Method method, Object target) {
-    context.getExecutableInvoker().invoke(method, target);
+  private void invoke(Method method, Object target, Optional<MethodTimeout> timeout)
+      throws TimeoutException {
+    Runnable call = () -> context.getExecutableInvoker().invoke(method, target);
+    if (timeout.isPresent()) {
+      timeout.get().run(method, call);
+    } else {
+      call.run();
+    }
   }
 
-  private static void attempt(TestRun run, Runnable part) {
+  /**
+   * Returns whether a further run has failed because JUnit is too old. Before 5.11, JUnit does not
+   * resolve the parameters of a method that an extension calls.
+   */
+  static boolean needsNewerJUnit(@Nullable Throwable failure) {
+    return (failure instanceof ParameterResolutionException || failure instanceof LinkageError)
+        && ReflectionSupport.tryToLoadClass(AUTO_CLOSE).toOptional().isEmpty();
+  }
+
+  private static void attempt(TestRun run, Executable part) {
     try {
-      part.run();
+      part.execute();
     } catch (TestAbortedException skipped) {
       run.plan().orders().exclude();
     } catch (OutOfMemoryError fatal) {

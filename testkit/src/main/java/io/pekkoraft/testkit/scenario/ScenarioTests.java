@@ -2,6 +2,8 @@ package io.pekkoraft.testkit.scenario;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.RaftTestKit;
+import io.pekkoraft.testkit.search.BuildTool;
+import io.pekkoraft.testkit.search.KitOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Modifier;
@@ -9,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
@@ -44,7 +47,7 @@ public final class ScenarioTests {
    */
   public static Stream<DynamicNode> in(Path folder) {
     requireScenarios(folder);
-    return tests(folder, RaftTestKit.protocol(), mavenCommand());
+    return tests(folder, RaftTestKit.protocol(), testClass());
   }
 
   /**
@@ -61,15 +64,21 @@ public final class ScenarioTests {
               + " alone");
     }
     requireScenarios(folder);
-    return tests(folder, kit, mavenCommand());
+    return tests(folder, kit, testClass());
   }
 
   /**
-   * Refuses a folder without scenario files. The check is skipped if {@link #ONLY} is set, because
-   * that property may select a file in another folder.
+   * Refuses a folder without scenario files. There is only a warning if {@link #ONLY} is set,
+   * because that property may select a file in another folder.
    */
   private static void requireScenarios(Path folder) {
-    if (System.getProperty(ONLY, "").isEmpty() && files(folder).isEmpty()) {
+    KitOptions.check();
+    if (files(folder).isEmpty()) {
+      String only = System.getProperty(ONLY, "");
+      if (!only.isEmpty()) {
+        KitOptions.warn("-D" + ONLY + "=" + only + " selects no file in " + folder + ".");
+        return;
+      }
       throw new IllegalArgumentException(
           folder.toAbsolutePath()
               + " has no file whose name ends in "
@@ -78,11 +87,8 @@ public final class ScenarioTests {
     }
   }
 
-  /**
-   * Returns the Maven command that runs the calling test class. If that class is unknown, the
-   * command runs all tests.
-   */
-  private static String mavenCommand() {
+  /** Returns the calling test class, or null if it is unknown. */
+  private static @Nullable Class<?> testClass() {
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
         .walk(
             frames ->
@@ -90,8 +96,7 @@ public final class ScenarioTests {
                     .map(StackWalker.StackFrame::getDeclaringClass)
                     .filter(ScenarioTests::isTestClass)
                     .findFirst())
-        .map(type -> "mvn test -Dtest=" + type.getSimpleName())
-        .orElse("mvn test");
+        .orElse(null);
   }
 
   private static boolean isTestClass(Class<?> type) {
@@ -101,15 +106,18 @@ public final class ScenarioTests {
             .anyMatch(method -> method.isAnnotationPresent(TestFactory.class));
   }
 
-  private static Stream<DynamicNode> tests(Path folder, RaftTestKit kit, String maven) {
-    return list(folder).stream().map(path -> test(path, kit, maven));
+  private static Stream<DynamicNode> tests(
+      Path folder, RaftTestKit kit, @Nullable Class<?> testClass) {
+    return list(folder).stream().map(path -> test(path, kit, testClass));
   }
 
-  private static DynamicNode test(Path path, RaftTestKit kit, String maven) {
+  private static DynamicNode test(Path path, RaftTestKit kit, @Nullable Class<?> testClass) {
     if (Files.isDirectory(path)) {
-      return DynamicContainer.dynamicContainer(name(path), path.toUri(), tests(path, kit, maven));
+      return DynamicContainer.dynamicContainer(
+          name(path), path.toUri(), tests(path, kit, testClass));
     }
-    String replay = maven + " -D" + ONLY + "='" + path.getFileName() + "'";
+    String replay =
+        BuildTool.command(testClass, null, "-D" + ONLY + "='" + path.getFileName() + "'");
     return DynamicTest.dynamicTest(
         name(path), path.toUri(), () -> ScenarioRunner.check(path, kit, replay));
   }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +19,17 @@ public final class Choices {
    *
    * @param orders the delivery orders that earlier runs have tried
    * @param steps the steps to take, or null to choose them
-   * @param outOfTime returns true when the run should be abandoned
+   * @param abandoned takes the virtual time, and returns true when the run should end
    */
   public record Plan(
-      long seed, OrderTree orders, @Nullable List<Choice> steps, BooleanSupplier outOfTime) {
+      long seed, OrderTree orders, @Nullable List<Choice> steps, LongPredicate abandoned) {
     public static Plan first(long seed) {
-      return new Plan(seed, new OrderTree(seed), null, () -> false);
+      return new Plan(seed, new OrderTree(seed), null, nanos -> false);
+    }
+
+    /** Returns this plan with a further reason to end the run. */
+    public Plan abandonedWhen(LongPredicate reason) {
+      return new Plan(seed, orders, steps, reason.or(abandoned));
     }
   }
 
@@ -115,12 +120,12 @@ public final class Choices {
   }
 
   /**
-   * Aborts the run if the time for shrinking a failure is up. This is needed because a test may
-   * wait for ever after some of its steps have been removed.
+   * Aborts the run if its plan says so. This is needed because a test may wait for ever after some
+   * of its steps have been removed.
    */
   public void checkTime() {
-    if (plan != null && plan.outOfTime().getAsBoolean()) {
-      throw new CancellationException("the time for shrinking is up");
+    if (plan != null && plan.abandoned().test(story.nowNanos())) {
+      throw new CancellationException("the time for this run is up");
     }
   }
 
@@ -141,6 +146,7 @@ public final class Choices {
     return new RunResult(
         seed,
         failure,
+        story.nowNanos(),
         failure == null ? "" : story.text(),
         calls.stream().map(Call::code).toList(),
         calls.stream().flatMap(call -> call.taken().get().stream()).toList(),

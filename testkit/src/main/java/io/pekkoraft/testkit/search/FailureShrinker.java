@@ -1,15 +1,20 @@
 package io.pekkoraft.testkit.search;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +22,20 @@ import org.jspecify.annotations.Nullable;
  * Runs a failed test with fewer and simpler steps, for as long as it fails in the same way. The
  * steps are the faults and message deliveries that the test kit chose. The shrinker then tries the
  * remaining steps with other seeds, to see whether they make a reliable regression test.
+ *
+ * <p>The search is bounded by its number of runs, and each run by its virtual time. So a busy
+ * machine finds the same case as an idle one.
  */
 public final class FailureShrinker {
   private static final int FEW_STEPS = 3;
   private static final int SEEDS = 10;
+  private static final int LONGEST_SCRIPT = 20;
+
+  /** The share of a time limit that is spent on removing steps. */
+  private static final double REMOVING = 5.0 / 8;
+
   private static final long MILLI = 1_000_000;
+  private static final long SECOND = 1_000 * MILLI;
 
   /**
    * The result of shrinking.
@@ -35,10 +49,15 @@ public final class FailureShrinker {
   private final RunResult original;
   private final Function<Choices.Plan, RunResult> test;
   private final Predicate<Throwable> isSameFailure;
+  private final int mostRuns;
+  private final @Nullable Duration timeLimit;
   private final long beganNanos = System.nanoTime();
-  private final long limitNanos;
   private final Set<List<Object>> tried = new HashSet<>();
-  private long allowedNanos;
+  private int runs;
+
+  /** The share of the limit that may have been used at the end of the present phase. */
+  private double allowed;
+
   private RunResult best;
 
   /**
@@ -48,27 +67,31 @@ public final class FailureShrinker {
   private int otherSeeds;
 
   /**
-   * @param limit the real time after which no further run begins
+   * @param mostRuns the number of runs for removing steps. Rounding their times and trying other
+   *     seeds take some more
+   * @param timeLimit the real time for everything, which replaces {@code mostRuns}, or null
    */
   public FailureShrinker(
       RunResult failed,
       Function<Choices.Plan, RunResult> test,
       Predicate<Throwable> isSameFailure,
-      Duration limit) {
+      int mostRuns,
+      @Nullable Duration timeLimit) {
     this.original = failed;
     this.best = failed;
     this.test = test;
     this.isSameFailure = isSameFailure;
-    this.limitNanos = TimeUnit.NANOSECONDS.convert(limit);
-    this.allowedNanos = limitNanos / 8 * 5; // the rest is for rounding times and trying other seeds
+    this.mostRuns = mostRuns;
+    this.timeLimit = timeLimit;
   }
 
   public Shrunk shrink() {
+    allowed = REMOVING;
     if (!adopt(original.steps())) {
       return new Shrunk(
           original,
           null,
-          isOutOfTime()
+          isSpent()
               ? "There was no time to shrink the failure; -Draft.shrink.seconds sets the limit.\n"
               : "The failure was not shrunk, because the test does not repeat itself with the same"
                   + " steps.\n"
@@ -83,21 +106,71 @@ public final class FailureShrinker {
         adopt(List.of(alternative));
       }
     }
+    // Removing a fault changes all later random delays, and who leads or runs a singleton. That
+    // alone can make the failure disappear. So give up early, and try each fault by itself.
+    allowed = REMOVING / 5;
     reduce();
-    // Removing a fault changes all later random delays, which alone can make the failure disappear.
-    // So try the removals again with other seeds.
+    allowed = REMOVING * 3 / 5;
+    tryEachFaultAlone(best.steps());
+    if (best.steps().size() > FEW_STEPS) {
+      tryEachFaultAlone(original.steps());
+    }
+    allowed = REMOVING;
+    reduce();
     while (best.steps().size() > FEW_STEPS
         && otherSeeds < SEEDS
         && best.steps().stream().anyMatch(FailureShrinker::isFault)) {
       otherSeeds = 3 * otherSeeds + 1;
+      tryEachFaultAlone(best.steps());
       reduce();
     }
     otherSeeds = 0;
-    boolean finished = !isOutOfTime();
-    allowedNanos = System.nanoTime() - beganNanos + limitNanos / 8;
-    simplify(FailureShrinker::rounded);
-    allowedNanos = System.nanoTime() - beganNanos + limitNanos / 4;
-    return new Shrunk(best, plan(best.seed(), best.steps(), () -> false), advice(finished));
+    boolean finished = !isSpent();
+    String advice;
+    if (!finished && best.steps().size() > LONGEST_SCRIPT) {
+      advice =
+          verdict()
+              + ", and then it reached its limit. To go on, replay the test with"
+              + " -Draft.shrink.seconds="
+              + Math.max(600, timeLimit == null ? 0 : 4 * timeLimit.toSeconds())
+              + ".\n";
+    } else {
+      allowed = timeLimit == null ? Double.MAX_VALUE : used() + 1.0 / 8;
+      round();
+      allowed = timeLimit == null ? Double.MAX_VALUE : used() + 1.0 / 4;
+      advice = advice(finished);
+    }
+    return new Shrunk(best, plan(best.seed(), best.steps(), nanos -> false), advice);
+  }
+
+  /**
+   * Tries each fault as the only one, on each member in turn. Rare kinds of faults come first, so
+   * that the many cuts of links do not use up the runs.
+   */
+  private void tryEachFaultAlone(List<Choice> steps) {
+    List<Choice> faults = new ArrayList<>(steps.stream().filter(FailureShrinker::isFault).toList());
+    Map<String, Long> counts =
+        faults.stream().collect(groupingBy(fault -> fault.step().verb(), counting()));
+    Collections.reverse(faults);
+    faults.sort(Comparator.comparing(fault -> counts.getOrDefault(fault.step().verb(), 0L)));
+    for (Choice fault : faults) {
+      ScriptStep step = fault.step();
+      String verb = step.verb().equals(FaultPeriod.CUT) ? FaultPeriod.ISOLATE : step.verb();
+      boolean onMembers =
+          verb.equals(FaultPeriod.ISOLATE)
+              || (!step.targets().isEmpty() && fault.ranking().containsAll(step.targets()));
+      List<ScriptStep> forms = new ArrayList<>(List.of(step));
+      for (String member : onMembers ? fault.ranking() : List.<String>of()) {
+        forms.add(
+            new ScriptStep(step.atNanos(), step.forNanos(), verb, step.words())
+                .withTargets(List.of(member)));
+      }
+      for (ScriptStep form : forms) {
+        if (best.steps().size() <= 1 || adopt(List.of(fault.with(form)))) {
+          return;
+        }
+      }
+    }
   }
 
   private void reduce() {
@@ -151,19 +224,38 @@ public final class FailureShrinker {
     return step.targets().stream().map(target -> step.withTargets(List.of(target))).toList();
   }
 
-  private static List<ScriptStep> rounded(ScriptStep step) {
+  /**
+   * Gives the faults the roundest times and values with which the test still fails. The shift of
+   * any time changes the later random delays, so a fault that resists gets other seeds too.
+   */
+  private void round() {
+    long[] units = {SECOND, 100 * MILLI, 10 * MILLI, MILLI};
+    simplify(step -> rounded(step, units));
+    otherSeeds = 3;
+    simplify(step -> rounded(step, MILLI).contains(step) ? List.of() : rounded(step, units));
+    otherSeeds = 0;
+    simplify(step -> rounded(step, MILLI / 10, MILLI / 100, MILLI / 1_000));
+    simplify(
+        step ->
+            List.of(step.with(step.words().stream().map(FailureShrinker::withTwoDigits).toList())));
+  }
+
+  /** Returns the step with its start moved either way to each unit, and with a round length. */
+  private static List<ScriptStep> rounded(ScriptStep step, long... units) {
     List<ScriptStep> forms = new ArrayList<>();
-    List<String> words = step.words().stream().map(FailureShrinker::withTwoDigits).toList();
-    for (ScriptStep form : List.of(step.with(words), step)) {
-      for (long unit : new long[] {1_000 * MILLI, 100 * MILLI, MILLI}) {
-        long length =
-            step.forNanos() == ScriptStep.NONE
-                ? ScriptStep.NONE
-                : (step.forNanos() + unit - 1) / unit * unit;
-        forms.add(form.during(step.atNanos() / unit * unit, length));
+    for (long unit : units) {
+      long earlier = step.atNanos() / unit * unit;
+      for (long at : new long[] {earlier, roundedUp(step.atNanos(), unit)}) {
+        for (long lengthUnit : new long[] {SECOND, unit}) {
+          forms.add(step.during(at, roundedUp(step.forNanos(), lengthUnit)));
+        }
       }
     }
     return forms;
+  }
+
+  private static long roundedUp(long nanos, long unit) {
+    return nanos == ScriptStep.NONE ? nanos : (nanos + unit - 1) / unit * unit;
   }
 
   private static String withTwoDigits(String word) {
@@ -175,7 +267,7 @@ public final class FailureShrinker {
   }
 
   private boolean adopt(List<Choice> steps) {
-    for (int other = 0; other <= otherSeeds && !isOutOfTime(); other++) {
+    for (int other = 0; other <= otherSeeds && !isSpent(); other++) {
       long seed = other == 0 ? best.seed() : other;
       if (tried.add(List.of(seed, steps))) {
         RunResult result = run(seed, steps);
@@ -189,11 +281,14 @@ public final class FailureShrinker {
   }
 
   private RunResult run(long seed, List<Choice> steps) {
-    return test.apply(plan(seed, steps, this::isOutOfTime));
+    runs++;
+    long latestNanos = 2 * original.nanos() + 120 * SECOND;
+    return test.apply(
+        plan(seed, steps, nanos -> nanos > latestNanos || (timeLimit != null && isSpent())));
   }
 
-  private static Choices.Plan plan(long seed, List<Choice> steps, BooleanSupplier outOfTime) {
-    return new Choices.Plan(seed, new OrderTree(seed), steps, outOfTime);
+  private static Choices.Plan plan(long seed, List<Choice> steps, LongPredicate abandoned) {
+    return new Choices.Plan(seed, new OrderTree(seed), steps, abandoned);
   }
 
   private boolean fails(RunResult result) {
@@ -201,8 +296,15 @@ public final class FailureShrinker {
     return failure != null && isSameFailure.test(failure);
   }
 
-  private boolean isOutOfTime() {
-    return System.nanoTime() - beganNanos >= allowedNanos;
+  /** Returns the share of the limit that is used. */
+  private double used() {
+    return timeLimit == null
+        ? REMOVING * runs / mostRuns
+        : (System.nanoTime() - beganNanos) / Math.max(1, 1e9 * (double) timeLimit.toSeconds());
+  }
+
+  private boolean isSpent() {
+    return used() >= allowed;
   }
 
   /**
@@ -214,11 +316,11 @@ public final class FailureShrinker {
     int seeds = 0;
     int failedByName = 0;
     int failedByRole = 0;
-    for (long seed = 1; seeds < SEEDS && !isOutOfTime(); seed++) {
+    for (long seed = 1; seeds < SEEDS && !isSpent(); seed++) {
       if (seed != best.seed()) {
         boolean name = fails(run(seed, best.steps()));
         boolean role = byRole.equals(best.steps()) ? name : fails(run(seed, byRole));
-        if (!isOutOfTime()) {
+        if (!isSpent()) {
           seeds++;
           failedByName += name ? 1 : 0;
           failedByRole += role ? 1 : 0;
@@ -226,7 +328,7 @@ public final class FailureShrinker {
       }
     }
     return verdict()
-        + (finished ? "" : ", and then it ran out of time")
+        + (finished ? "" : ", and then it reached its limit")
         + ". For a regression test, change the call to:\n"
         + best.code(failedByRole > failedByName ? byRole : best.steps())
         + "That test fails with seed "

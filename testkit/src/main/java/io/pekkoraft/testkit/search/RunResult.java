@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The result of one run of a test.
  *
  * @param failure null if the test has passed
+ * @param nanos the virtual time of the failure
  * @param calls the Java code of each call in which the test let the test kit choose faults or an
  *     order of message deliveries. The code stops just before the call's last argument, which is
  *     the list of steps
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record RunResult(
     long seed,
     @Nullable Throwable failure,
+    long nanos,
     String story,
     List<String> calls,
     List<Choice> steps,

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * shortened to fit on one screen.
  */
 public final class Story {
+  public static final String WAITED = "The test waited ";
+
   private static final int SHOWN = 24;
   private static final int OPENING = 8;
   private static final int LAST_REQUESTS = 6;
@@ -167,10 +169,6 @@ public final class Story {
 
   /** Returns the sentence that reports an unsuccessful wait. */
   public static String waitedInVain(String what, Duration limit) {
-    return "The test waited "
-        + seconds(limit.toNanos())
-        + " for \""
-        + what
-        + "\", but that did not happen.";
+    return WAITED + seconds(limit.toNanos()) + " for \"" + what + "\", but that did not happen.";
   }
 }

@@ -9,7 +9,6 @@ import io.pekkoraft.testkit.RunByJUnit;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,13 +58,6 @@ class ApplicationExtensionTest {
     }
   }
 
-  /** Abstract, so that JUnit does not run it. */
-  private abstract static class Silent {
-    @ApplicationTest
-    @SuppressWarnings({"unused", "UnusedMethod"}) // looked up by name
-    void says_nothing(ApplicationCluster cluster) {}
-  }
-
   private static TestExecutionSummary run(String method, String property, String value) {
     return RunByJUnit.run(Story.class, method, property, value, ApplicationCluster.class);
   }
@@ -95,7 +87,8 @@ class ApplicationExtensionTest {
     assertThat(failure).hasMessage("expected failure");
     assertThat(failure.getSuppressed()[0])
         .hasMessageContaining("seed 17")
-        .hasMessageContaining("mvn test -Dtest='Story#that_fails' -Draft.seed=17")
+        .hasMessageContaining(
+            "mvn test -Dtest='ApplicationExtensionTest$Story#that_fails' -Draft.seed=17")
         .hasMessageContaining("picture: ");
     assertThat(Files.readString(Pictures.file("Story-that_fails-17")))
         .contains("expected failure", "is killed", "-Draft.seed=17");
@@ -110,11 +103,10 @@ class ApplicationExtensionTest {
   }
 
   @Test
-  void a_class_without_a_kit_is_rejected_with_instructions() throws Exception {
-    Method silent = Silent.class.getDeclaredMethod("says_nothing", ApplicationCluster.class);
-    assertThatThrownBy(() -> DeclaredKit.ofApplicationTest(silent, Silent.class))
+  void a_class_without_a_kit_is_rejected_with_instructions() {
+    assertThatThrownBy(() -> DeclaredKit.ofApplicationTest(List.of(this)))
         .isInstanceOf(ExtensionConfigurationException.class)
         .hasMessageContaining("one field of type ApplicationTestKit")
-        .hasMessageContaining("Silent has 0");
+        .hasMessageContaining("ApplicationExtensionTest has 0");
   }
 }

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Method;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -88,11 +89,11 @@ class RaftExtensionTest {
   }
 
   @Test
-  void a_kit_that_is_declared_outside_the_tests_own_class_causes_an_error() throws Exception {
+  void a_registered_extension_is_not_taken_for_the_kit_of_an_annotated_test() throws Exception {
     Method silent = Silent.class.getDeclaredMethod("says_nothing", Cluster.class);
-    assertThatThrownBy(() -> DeclaredKit.ofRaftTest(silent, Silent.class))
+    assertThatThrownBy(() -> DeclaredKit.ofRaftTest(silent, List.of(this)))
         .isInstanceOf(ExtensionConfigurationException.class)
-        .hasMessageContaining("must itself declare one field of type RaftTestKit")
-        .hasMessageContaining("Silent has 0");
+        .hasMessageContaining("must have one field of type RaftTestKit")
+        .hasMessageContaining("RaftExtensionTest has 0");
   }
 }

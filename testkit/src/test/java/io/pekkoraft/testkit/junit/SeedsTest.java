@@ -1,15 +1,20 @@
 package io.pekkoraft.testkit.junit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.RunByJUnit;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
@@ -66,10 +71,32 @@ class SeedsTest {
     assertThat(summary.getTestsSkippedCount()).isZero();
   }
 
-  @Test
-  void a_seed_that_is_not_a_number_is_refused() {
-    TestExecutionSummary summary = run("raft.seed", "abc");
+  @ParameterizedTest
+  @CsvSource({
+    "raft.seed, -Draft.seed=abc is not a number",
+    "raft.shrink.seconds, is not a number",
+    "raft.picture, 'not one of all, failed and none'",
+    "raft.sead, did you mean -Draft.seed?",
+    "raft.seeds.first, did you mean -Draft.seed.first?",
+    "raft.shrinkSeconds, did you mean -Draft.shrink.seconds?",
+    "raft.pictrue, did you mean -Draft.picture?"
+  })
+  void a_wrong_value_or_a_misspelled_option_is_refused(String option, String reason) {
+    TestExecutionSummary summary = run(option, "abc");
     assertThat(summary.getTestsStartedCount()).isZero();
-    assertThat(messages(summary)).singleElement().asString().contains("-Draft.seed=abc");
+    assertThat(messages(summary)).singleElement().asString().contains(reason);
+  }
+
+  @Test
+  void an_unknown_option_causes_a_warning() {
+    PrintStream err = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try {
+      run("raft.iterations", "1");
+    } finally {
+      System.setErr(err);
+    }
+    assertThat(printed.toString(UTF_8)).contains("-Draft.iterations is no option of the test kit");
   }
 }

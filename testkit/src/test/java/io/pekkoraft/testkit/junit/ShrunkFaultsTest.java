@@ -89,6 +89,30 @@ class ShrunkFaultsTest {
     }
 
     @RaftTest
+    void asserts_in_a_chain(Cluster cluster) {
+      cluster.faults(Duration.ofMillis(100));
+      List<String> seen = recorded(cluster.choices()).isEmpty() ? List.of() : List.of("a fault");
+      assertThat(seen).isNotEmpty().as("the original failure").doesNotContain("a fault");
+    }
+
+    @RaftTest
+    void waits_twice(Cluster cluster) {
+      cluster.faults(Duration.ofMillis(100));
+      boolean calm = recorded(cluster.choices()).isEmpty();
+      cluster.await("calm", Duration.ZERO, () -> calm);
+      cluster.await("calm", Duration.ZERO, () -> !calm);
+    }
+
+    @RaftTest
+    void waits_for_ever_without_faults(Cluster cluster) {
+      cluster.faults(Duration.ofMillis(100));
+      while (recorded(cluster.choices()).isEmpty()) {
+        cluster.elapse(MINUTE);
+      }
+      throw new AssertionError("the original failure");
+    }
+
+    @RaftTest
     void sends_many_requests(Cluster cluster) {
       String leader = cluster.awaitLeader();
       cluster.isolate(leader);
@@ -133,9 +157,18 @@ class ShrunkFaultsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"asserts_in_a_helper", "asserts_all"})
+  @ValueSource(
+      strings = {
+        "asserts_in_a_helper",
+        "asserts_all",
+        "asserts_in_a_chain",
+        "waits_twice",
+        "waits_for_ever_without_faults"
+      })
   void shrinking_keeps_the_assertion_that_has_failed(String test) {
-    assertThat(report(test)).contains("the original failure", "For a regression test");
+    assertThat(report(test))
+        .contains("For a regression test")
+        .doesNotContain("also fails without a fault");
   }
 
   @Test

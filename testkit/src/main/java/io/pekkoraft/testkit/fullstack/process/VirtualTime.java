@@ -35,7 +35,8 @@ public final class VirtualTime {
   private BooleanSupplier stopped = () -> false;
   private boolean anyOrder = true;
   private long overtaken;
-  private Thread thread = Thread.currentThread();
+  private final Thread creator = Thread.currentThread();
+  private Thread thread = creator;
   private final RealThreads realThreads = new RealThreads();
   private int processes;
   private long nowNanos;
@@ -52,12 +53,16 @@ public final class VirtualTime {
    * first, so that they can complete the future.
    */
   public <T> T pumping(Supplier<T> code) {
+    takeOver();
+    return BlockContext.withBlockContext(new Pumping(), code::get);
+  }
+
+  private void takeOver() {
     thread = Thread.currentThread();
     if (processes > 0) {
       Injection.enterThread(MachineBoot::injectedOrNull);
       RealThreads.watchThisThread();
     }
-    return BlockContext.withBlockContext(new Pumping(), code::get);
   }
 
   private final class Pumping implements BlockContext {
@@ -87,8 +92,20 @@ public final class VirtualTime {
     }
   }
 
+  /**
+   * Returns whether the caller may use the simulation. To enforce a timeout, JUnit moves a test to
+   * a thread of its own and back, and the simulation follows.
+   */
   boolean isSimulationThread() {
-    return Thread.currentThread() == thread;
+    Thread caller = Thread.currentThread();
+    if (caller != thread && (isForTimeout(caller) || (caller == creator && isForTimeout(thread)))) {
+      takeOver();
+    }
+    return caller == thread;
+  }
+
+  private static boolean isForTimeout(Thread thread) {
+    return thread.getName().startsWith("junit-timeout-thread");
   }
 
   /** Returns whether the caller is on the simulation's thread. If not, the run will fail. */
