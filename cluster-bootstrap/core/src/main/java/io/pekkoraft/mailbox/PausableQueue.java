@@ -64,15 +64,18 @@ public abstract class PausableQueue
    */
   protected abstract boolean admits();
 
-  /** Called on the sender's thread, before the message is added. */
-  protected abstract void onArrival(Envelope envelope);
+  /**
+   * Called on the sender's thread, and returns the envelope to add. The actor has to get the
+   * original envelope in the end, because tracing agents attach the sender's trace to that object.
+   */
+  protected abstract Envelope onArrival(Envelope envelope);
 
   @Override
   public final void enqueue(ActorRef receiver, Envelope envelope) {
     if (envelope.message() != Wake.WAKE) {
-      onArrival(envelope);
-      timeouts.onArrival(envelope);
-      messages.enqueue(receiver, envelope);
+      Envelope queued = onArrival(envelope);
+      timeouts.onArrival(queued);
+      messages.enqueue(receiver, queued);
     }
   }
 

@@ -27,17 +27,17 @@ final class InstanceQueue extends PausableQueue {
   }
 
   /**
-   * A wrapper around the sender of a waiting message, which shows that the message came through a
-   * proxy. The message itself is not wrapped, because a priority mailbox has to see the original
-   * message.
+   * Stands in for the sender of a waiting message, to show that the message came through a proxy,
+   * and holds the envelope that the instance gets. The message itself is not wrapped, because a
+   * priority mailbox has to see the original message.
    */
   private static final class ViaProxy extends EmptyLocalActorRef {
     private static final long serialVersionUID = 1;
-    private final ActorRef sender;
+    private final transient Envelope original;
 
-    ViaProxy(ExtendedActorSystem system, ActorRef sender) {
+    ViaProxy(ExtendedActorSystem system, Envelope original) {
       super(system.provider(), system.deadLetters().path(), system.eventStream());
-      this.sender = sender;
+      this.original = original;
     }
   }
 
@@ -47,7 +47,6 @@ final class InstanceQueue extends PausableQueue {
   private final long token;
   private final BooleanSupplier mayAct;
   private final PauseBudget budget;
-  private final ViaProxy withoutSender;
   private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
   private final Object drainLock = new Object();
   private volatile boolean isStarted;
@@ -55,6 +54,9 @@ final class InstanceQueue extends PausableQueue {
   private volatile boolean isAborted;
   private volatile boolean isCleanedUp;
   private volatile @Nullable Envelope stop;
+
+  /** The thread that is in {@link #offer}, until its message has arrived. */
+  private volatile @Nullable Thread offering;
 
   /** True while the stop message is held in {@link #stop} instead of the wrapped queue. */
   private volatile boolean isStopHeld;
@@ -77,7 +79,6 @@ final class InstanceQueue extends PausableQueue {
     this.mayAct = mayAct;
     proxy = Adapter.toClassic(local.proxy());
     budget = local.budget();
-    withoutSender = new ViaProxy(system, system.deadLetters());
   }
 
   ActorRef instance() {
@@ -85,13 +86,16 @@ final class InstanceQueue extends PausableQueue {
   }
 
   /** Sends a message from a proxy to the instance. Returns false if the queue is closed. */
-  @SuppressWarnings("ReferenceEquality") // Comparing paths would register a temporary actor.
   synchronized boolean offer(Object message, ActorRef sender) {
     if (isClosed) {
       return false;
     }
-    owner.tell(
-        message, sender == withoutSender.sender ? withoutSender : new ViaProxy(system, sender));
+    offering = Thread.currentThread();
+    try {
+      owner.tell(message, sender);
+    } finally {
+      offering = null;
+    }
     if (isCleanedUp) { // The instance stopped while this thread waited for room in the queue.
       drain();
     }
@@ -139,8 +143,13 @@ final class InstanceQueue extends PausableQueue {
   }
 
   @Override
-  protected void onArrival(Envelope envelope) {
+  protected Envelope onArrival(Envelope envelope) {
     budget.onArrival();
+    if (!Thread.currentThread().equals(offering)) {
+      return envelope;
+    }
+    offering = null;
+    return Envelope.apply(envelope.message(), new ViaProxy(system, envelope), system);
   }
 
   @Override
@@ -187,9 +196,7 @@ final class InstanceQueue extends PausableQueue {
     if (next == stop) {
       onBypass(next);
     }
-    return next.sender() instanceof ViaProxy via
-        ? Envelope.apply(next.message(), via.sender, system)
-        : next;
+    return next.sender() instanceof ViaProxy via ? via.original : next;
   }
 
   private @Nullable Envelope dequeueUpToStop() {
@@ -232,9 +239,9 @@ final class InstanceQueue extends PausableQueue {
     if (!(left.sender() instanceof ViaProxy via)) {
       system.mailboxes().deadLetterMailbox().enqueue(owner, left);
     } else if (isAborted && !budget.isSpent()) {
-      proxy.tell(new SingletonProxy.Returned(left.message()), via.sender);
+      proxy.tell(new SingletonProxy.Returned(left.message()), via.original.sender());
     } else {
-      proxy.tell(left.message(), via.sender);
+      proxy.tell(left.message(), via.original.sender());
     }
   }
 }

@@ -97,11 +97,12 @@ public final class GatedMailbox
     }
 
     @Override
-    protected void onArrival(Envelope envelope) {
+    protected Envelope onArrival(Envelope envelope) {
       if (sendsStopMessages(envelope.sender())) {
         stop = envelope;
       }
       gate.onArrival();
+      return envelope;
     }
 
     /**

@@ -62,6 +62,23 @@ interface DeliveryContract {
   }
 
   @Test
+  default void the_instance_handles_a_message_in_the_trace_of_its_caller() {
+    SideBySide all = threeNodes();
+    Props props = DispatcherSelector.fromConfig("tracing");
+    all.each(
+        c -> {
+          Subject subject = c.singleton("traced");
+          subject.describe(behavior -> SingletonActor.of(behavior, "traced").withProps(props));
+          c.host("traced");
+          subject.tell(c.oldest(), "traced?");
+          Adapter.toClassic(subject.init(c.oldest()))
+              .tell("traced?", ((ExtendedActorSystem) c.oldest().classicSystem()).guardian());
+        });
+
+    all.same("traced", "start traced? true traced? true");
+  }
+
+  @Test
   default void
       the_proxy_buffers_the_latest_messages_until_a_node_with_the_role_hosts_the_singleton() {
     SideBySide all = threeNodes();

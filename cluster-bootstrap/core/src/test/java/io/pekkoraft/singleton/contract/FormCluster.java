@@ -62,6 +62,7 @@ final class FormCluster {
       }
       slow-journal.class = io.pekkoraft.singleton.contract.SlowJournal
       two-places { mailbox-type = org.apache.pekko.dispatch.NonBlockingBoundedMailbox, mailbox-capacity = 2 }
+      tracing.type = io.pekkoraft.singleton.contract.TracingDispatcher
       scripted-lease.lease-class = io.pekkoraft.singleton.contract.ScriptedLease
       """;
 

@@ -156,6 +156,7 @@ final class Subject {
         case "hold-and-arm" -> holdAndArm();
         case "blocking?" -> record("" + Thread.currentThread().getName().contains("blocking"));
         case "sender?" -> record(Adapter.toClassic(getContext()).sender().path().name());
+        case "traced?" -> record("" + TracingDispatcher.isTraced(getContext()));
         default -> {}
       }
       return this;
