@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The size of a message is unknown, so this class watches the heap instead. It remembers the
  * lowest heap usage during the pause, and how much space was free at that point. The pause ends
- * when half of that space is used up. Usage is measured only after a garbage collection. A pause is
- * therefore not ended by garbage, or by a heap that was already nearly full.
+ * when half of that space is used up. Only a full collection can show that (see {@link LiveHeap}).
+ * A pause is therefore not ended by garbage, or by a heap that was already nearly full.
  *
  * <p>Dropping single messages is not an alternative, because an entity would wait forever for a
  * dropped reply from its journal.
@@ -26,33 +26,21 @@ public final class PauseBudget {
    */
   private static final int SIMULATED_MESSAGES = 100_000;
 
-  /** Heap statistics. */
-  interface Heap {
-    long maxBytes();
-
-    /** Includes garbage. */
-    long usedBytes();
-
-    long collections();
-
-    long usedBytesAfterLastCollection();
-  }
-
-  private final @Nullable Heap heap;
+  private final @Nullable LiveHeap heap;
   private final LongAdder arrivals = new LongAdder();
   private volatile boolean isPaused;
   private volatile boolean isSpent;
   private long collections;
   private long leastUsedBytes;
 
-  PauseBudget(@Nullable Heap heap) {
+  PauseBudget(@Nullable LiveHeap heap) {
     this.heap = heap;
   }
 
   public static PauseBudget of(ActorSystem<?> system) {
     boolean isReal = TimeAndChance.of(system).equals(TimeAndChance.ofProcess());
     boolean isMeasurable = ModuleLayer.boot().findModule("jdk.management").isPresent();
-    return new PauseBudget(isReal && isMeasurable ? new ProcessHeap() : null);
+    return new PauseBudget(isReal && isMeasurable ? ProcessHeap.LIVE : null);
   }
 
   public void onArrival() {
@@ -61,17 +49,15 @@ public final class PauseBudget {
     }
   }
 
-  /** Called at the start of a pause, and then many times a second. */
+  /** Called at the start of a pause, and then many times a second. May collect the heap. */
   public void measure() {
-    if (heap == null
-        ? arrivals.sum() >= SIMULATED_MESSAGES
-        : hasGrown(heap) && arrivals.sum() > 0) {
-      isSpent = true;
+    if (!isSpent) {
+      isSpent = heap == null ? arrivals.sum() >= SIMULATED_MESSAGES : hasGrown(heap);
     }
     isPaused = true;
   }
 
-  private boolean hasGrown(Heap measured) {
+  private boolean hasGrown(LiveHeap measured) {
     long before = collections;
     collections = measured.collections();
     if (!isPaused) {
@@ -83,7 +69,8 @@ public final class PauseBudget {
     }
     long used = measured.usedBytesAfterLastCollection();
     leastUsedBytes = Math.min(leastUsedBytes, used);
-    return used - leastUsedBytes > (measured.maxBytes() - leastUsedBytes) / 2;
+    long limit = leastUsedBytes + (measured.maxBytes() - leastUsedBytes) / 2;
+    return arrivals.sum() > 0 && measured.exceeds(limit);
   }
 
   /** Returns true if the pause has to end. The result stays true until {@link #reset} is called. */

@@ -8,9 +8,21 @@ import java.lang.management.MemoryType;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
+import javax.management.JMException;
+import javax.management.JMRuntimeException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The heap of this JVM, as its garbage collectors report it. */
-final class ProcessHeap implements PauseBudget.Heap {
+final class ProcessHeap implements LiveHeap.Heap {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessHeap.class);
+  private static final Pattern YOUNG_COLLECTOR = Pattern.compile("Young|Copy|Scavenge|Minor");
+
+  static final LiveHeap LIVE = new LiveHeap(new ProcessHeap());
+
   private final Runtime runtime = Runtime.getRuntime();
   private final List<GarbageCollectorMXBean> collectors =
       ManagementFactory.getGarbageCollectorMXBeans().stream()
@@ -52,6 +64,37 @@ final class ProcessHeap implements PauseBudget.Heap {
         .max(Comparator.comparingLong(GcInfo::getEndTime))
         .map(this::usedBytesAfter)
         .orElseGet(this::usedBytes);
+  }
+
+  /**
+   * Uses the JVM's diagnostic commands, because without this collection garbage would cost
+   * messages. {@code GC.run} also works with {@code -XX:+DisableExplicitGC}. With {@code
+   * -XX:+ExplicitGCInvokesConcurrent}, it leaves garbage in G1's old regions, but the slower {@code
+   * GC.class_histogram} begins with a full collection even then.
+   */
+  @Override
+  public void collectFully() {
+    LOG.info("Collecting the whole heap, to see whether the messages of paused actors fill it");
+    try {
+      MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+      ObjectName commands = new ObjectName("com.sun.management:type=DiagnosticCommand");
+      long before = fullCollections();
+      server.invoke(commands, "gcRun", null, null);
+      if (fullCollections() == before) {
+        Object[] noOptions = {new String[0]};
+        server.invoke(
+            commands, "gcClassHistogram", noOptions, new String[] {String[].class.getName()});
+      }
+    } catch (JMException | JMRuntimeException unsupported) {
+      System.gc();
+    }
+  }
+
+  private long fullCollections() {
+    return collectors.stream()
+        .filter(collector -> !YOUNG_COLLECTOR.matcher(collector.getName()).find())
+        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+        .sum();
   }
 
   private long usedBytesAfter(GcInfo collection) {

@@ -29,6 +29,8 @@ class PauseHeapIT {
                 "-Xmx128m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+ExitOnOutOfMemoryError",
+                "-XX:+DisableExplicitGC",
+                "-XX:+ExplicitGCInvokesConcurrent",
                 collector)
             .output();
     assertThat(output).contains("full of garbage: false", "full after the pause: false");
@@ -49,8 +51,9 @@ class PauseHeapIT {
           queue.enqueue(owner, Envelope.apply(message, owner, classic));
           gate.update(State.PAUSED, 0);
         };
-    byte[][] recent = new byte[16][];
-    for (int i = 0; i < 10_000; i++) {
+    // This cache keeps its entries long enough for them to die in the old generation.
+    byte[][] recent = new byte[1024][];
+    for (int i = 0; i < 20_000; i++) {
       recent[i % recent.length] = new byte[MESSAGE_BYTES];
       send.accept(recent);
     }
