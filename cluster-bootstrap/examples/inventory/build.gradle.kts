@@ -13,6 +13,13 @@ dependencies {
   testImplementation("io.pekkoraft:pekko-raft-testkit")
 }
 
+// Only Invoices needs these.
+dependencies {
+  implementation(platform("com.fasterxml.jackson:jackson-bom:2.21.9"))
+  implementation("io.pekkoraft:pekko-raft-journal-plugin")
+  implementation("org.apache.pekko:pekko-serialization-jackson_2.13")
+}
+
 dependencies {
   testImplementation(platform("org.junit:junit-bom:5.13.4"))
   testImplementation("org.junit.jupiter:junit-jupiter")

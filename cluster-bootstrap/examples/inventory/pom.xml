@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A state machine with tests on a simulated cluster. Run them with "mvn test". -->
+<!-- A state machine and an event-sourced singleton, with tests on a simulated cluster. Run them with "mvn test". -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -30,6 +30,13 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>2.21.9</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -37,6 +44,15 @@
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-core</artifactId>
+    </dependency>
+    <!-- Only Invoices needs these two. -->
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-journal-plugin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_2.13</artifactId>
     </dependency>
     <dependency>
       <groupId>io.pekkoraft</groupId>
