@@ -18,6 +18,7 @@ import io.pekkoraft.machine.Applier;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.observe.AbsenceLog;
 import io.pekkoraft.observe.DecisionHistory;
 import io.pekkoraft.observe.FlightRecorder;
 import io.pekkoraft.observe.GroupLogs;
@@ -163,8 +164,10 @@ public final class RaftNode {
     KeptProcesses kept = new KeptProcesses(book);
     NodeObserver all =
         NodeObservers.both(
-            new LoggingObserver(
-                settings.group(), settings.self(), history, recorder, GroupLogs.of(system)),
+            NodeObservers.both(
+                new LoggingObserver(
+                    settings.group(), settings.self(), history, recorder, GroupLogs.of(system)),
+                AbsenceLog.of(system).observer(settings.group().group(), settings.self())),
             NodeObservers.both(observer, listeners));
     MemberCleanup cleanup = new MemberCleanup(system, requestQueue, files);
     SenderCheck members = new SenderCheck(system, book, actorName(settings.group()));

@@ -141,6 +141,18 @@ final class ObserverPair implements NodeObserver {
   }
 
   @Override
+  public void missing(@Nullable NodeId member) {
+    one.missing(member);
+    other.missing(member);
+  }
+
+  @Override
+  public void missingEnded(@Nullable NodeId member, String how) {
+    one.missingEnded(member, how);
+    other.missingEnded(member, how);
+  }
+
+  @Override
   public void diskHangs(boolean hangs) {
     one.diskHangs(hangs);
     other.diskHangs(hangs);

@@ -68,7 +68,11 @@ public final class LoggingObserver implements NodeObserver {
   @Override
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
     recorder.becomes(to, term);
-    report(Level.INFO, from + " -> " + to + " in term " + term + ": " + reason);
+    if (from == to) {
+      report(Level.DEBUG, "is still " + to + " in term " + term + ": " + reason);
+    } else {
+      report(Level.INFO, from + " -> " + to + " in term " + term + ": " + reason);
+    }
     // A restore or recovery runs while the node is stopped, so it cannot be logged here when it
     // happens. Both set the term to a multiple of TERMS, so the term of the first election
     // afterwards reveals that one has happened.
@@ -145,11 +149,7 @@ public final class LoggingObserver implements NodeObserver {
 
   @Override
   public void hindered(String trouble) {
-    if (trouble.isEmpty()) {
-      report(Level.INFO, "disk and state machine keep up again");
-    } else {
-      report(Level.WARN, trouble);
-    }
+    report(Level.WARN, trouble.isEmpty() ? "disk and state machine keep up again" : trouble);
   }
 
   @Override

@@ -285,6 +285,7 @@ public final class Follower extends Role {
     node.contact()
         .heard(from, term, node.monotonicNanos(), sentNanos, transferId, stickiness.nanos());
     subsystems.rounds.leaderKnown();
+    subsystems.absences.leaderKnown();
     timer.leaderHeard();
     if (known == null || !hasHeardLeader) {
       hasHeardLeader = true;
@@ -328,6 +329,7 @@ public final class Follower extends Role {
       return keepWaiting();
     }
     if (!node.takeElectionTurn()) {
+      subsystems.absences.awaitsTurn();
       return this;
     }
     String reason = "no leader heard for " + timer.timeoutNanos() / 1_000_000 + " ms";
@@ -341,10 +343,19 @@ public final class Follower extends Role {
     subsystems.held.forgetDone();
     subsystems.compaction.takeIfFull();
     subsystems.stalls.check();
+    NodeId leader = leader();
+    if (leader != null) {
+      subsystems.absences.follows(leader);
+    }
   }
 
   /** Handles the election timeout of a member that may not stand for election. */
   private Role keepWaiting() {
+    if (subsystems.noMember().isEmpty()) {
+      subsystems.absences.leaderMissing();
+    } else {
+      subsystems.absences.leave();
+    }
     subsystems.held.hold(reads.takeAll());
     subsystems.held.failed(reason(), new Outcome.NoLeader(reason()));
     if (node.isWitness() && !hasHeardLeader && !subsystems.ownMembership.isRemoved()) {

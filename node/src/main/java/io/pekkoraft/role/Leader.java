@@ -96,6 +96,7 @@ public final class Leader extends Role {
     uncommittedBytes = log.payloadBytes(state().commitIndex(), log.lastIndex());
     node.cancel(Timeout.ELECTION);
     subsystems.rounds.leaderKnown();
+    subsystems.absences.leaderKnown();
     subsystems.stickiness.leads();
     subsystems.duplicates.leads(true);
     subsystems.applying.beforeRollback(leadership::suspendForRollback);
@@ -329,6 +330,7 @@ public final class Leader extends Role {
     if (parts.membership.mustStepDown()) {
       return stepDown("this member is no longer a voter");
     }
+    subsystems.absences.leads(replication.followers(), quorum);
     long sleepNanos = sleep.tryToSleep();
     if (sleepNanos > 0) {
       node.arm(Timeout.HEARTBEAT, sleepNanos);

@@ -117,6 +117,22 @@ public interface NodeObserver {
   /** Follows each call of {@link #hindered}, and says whether the trouble is a disk that hangs. */
   default void diskHangs(boolean hangs) {}
 
+  /**
+   * Called as soon as this member misses a leader or another member, which also happens in every
+   * election and restart.
+   *
+   * @param member the member that does not answer, or null if no leader is known
+   */
+  default void missing(@Nullable NodeId member) {}
+
+  /**
+   * Called once after each call of {@link #missing}, when that absence is over or this member can
+   * no longer observe it.
+   *
+   * @param how a few words for the log, such as "answers again"
+   */
+  default void missingEnded(@Nullable NodeId member, String how) {}
+
   /** Called when the member of an idle group falls asleep, and when it wakes. */
   default void sleeps(boolean asleep) {}
 

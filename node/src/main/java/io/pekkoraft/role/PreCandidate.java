@@ -66,6 +66,7 @@ public final class PreCandidate extends Role {
    */
   private Role startPreVote() {
     subsystems.stalls.check();
+    subsystems.absences.leaderMissing();
     round = node.nextRound();
     granted.clear();
     refused.clear();

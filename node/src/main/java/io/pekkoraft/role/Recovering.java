@@ -44,7 +44,10 @@ public final class Recovering extends Role {
     }
     subsystems.recovered(state, recovered.log().fresh());
     subsystems.staleDisk.greetAll();
-    return become(Follower.afterRecovery(subsystems), "recovered " + state.log());
+    long last = state.log().lastIndex();
+    return become(
+        Follower.afterRecovery(subsystems),
+        last == 0 ? "its log is empty" : "has read its log up to entry " + last);
   }
 
   @Override

@@ -163,6 +163,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     Header header = envelope.header();
     NodeId from = header.from();
     PeerMessage message = envelope.message();
+    if (!(this instanceof Leader)) {
+      subsystems.absences.heard(from);
+    }
     if (message instanceof VoteRequest request && mustRefuseVote(from, request)) {
       return refuseVote(from, VoteVerdict.HOLD_OFF);
     }

@@ -67,6 +67,7 @@ public final class Subsystems {
   final Reads reads;
   final Autopilot autopilot;
   final Sleeping sleeping;
+  final Absences absences;
 
   public Subsystems(NodeIdentity identity, RoleSettings settings, NodePorts ports) {
     this.ports = ports;
@@ -101,6 +102,7 @@ public final class Subsystems {
     reads = new Reads(node, ports, applying, results.hashes());
     autopilot = new Autopilot(node);
     sleeping = new Sleeping(node, reads);
+    absences = new Absences(node);
   }
 
   public NodeContext node() {
@@ -208,6 +210,7 @@ public final class Subsystems {
   /** Completes all pending requests after a failure, and stops sending and writing. */
   void failed(String reason) {
     node.fail();
+    absences.leave();
     held.failed(reason, new Outcome.MemberFailed(reason));
     requests.failAll(new Outcome.Indeterminate("this node failed: " + reason));
     reads.refuseAll(new Outcome.MemberFailed(reason));
@@ -219,5 +222,6 @@ public final class Subsystems {
   void stopped() {
     held.failed(Refusal.MEMBER_HAS_STOPPED.reason(), Refusal.MEMBER_HAS_STOPPED);
     replies.stopWaiting();
+    absences.leave();
   }
 }

@@ -27,7 +27,7 @@ final class ManyGroups implements AutoCloseable {
   final List<String> names;
   final ApplicationCluster cluster;
 
-  private record Stateless(boolean isOnC) implements StateMachine {
+  record Stateless(boolean isOnC) implements StateMachine {
     @Override
     public byte[] apply(long index, byte[] command) {
       if (isOnC && Arrays.equals(command, FAILS_ON_C)) {
