@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -249,16 +250,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     running = null;
     stopChildren();
     if (isStopping) {
-      ended
-          .failure()
-          .ifPresent(
-              failure ->
-                  getContext()
-                      .getLog()
-                      .warn(
-                          "The projection {} failed while it stopped",
-                          Printable.of(plan.id().id()),
-                          failure));
+      ended.failure().ifPresent(failure -> logFailure("failed while it stopped", failure));
       return goOn(); // stores any pending offset changes before the actor stops
     }
     if (isInterrupted) {
@@ -290,15 +282,27 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     progress.failed(failure);
     double random = TimeAndChance.of(getContext().getSystem()).random().nextDouble();
     Duration delay = backoff.delay(failures++, random);
-    getContext()
-        .getLog()
-        .warn(
-            "The projection {} has failed{}, and starts again from its stored offset in {} ms",
-            Printable.of(plan.id().id()),
-            Printable.of(place),
-            delay.toMillis(),
-            failure);
+    logFailure(
+        "has failed%s, and starts again from its stored offset in %s ms"
+            .formatted(Printable.of(place), delay.toMillis()),
+        failure);
     timers.startSingleTimer(new Restart(), delay);
+  }
+
+  /**
+   * A failure during the node's shutdown causes no warning, because Pekko stops the shard regions
+   * that a handler uses before it stops the projection. The successor repeats the envelope, and
+   * warns if it fails there too.
+   */
+  private void logFailure(String what, Throwable failure) {
+    String id = Printable.of(plan.id().id());
+    if (CoordinatedShutdown.get(getContext().getSystem()).getShutdownReason().isPresent()) {
+      getContext()
+          .getLog()
+          .info("The projection {} was interrupted by the shutdown: {}", id, Printable.of(failure));
+    } else {
+      getContext().getLog().warn("The projection {} {}", id, what, failure);
+    }
   }
 
   private static EnvelopePosition placeOf(ItemPosition item) {
