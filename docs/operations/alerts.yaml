@@ -181,6 +181,12 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: a node was expelled as {{ $labels.cause }}"
           description: "Check that it has been restarted: see docs/cluster.md"
+      - alert: RaftSingletonFailed
+        expr: pekko_raft_singletons_failed > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}: an exception has stopped a singleton on {{ $labels.instance }}"
+          description: "`raft health` and that node's log name it. Restart the node: see docs/singleton.md"
       - alert: RaftProjectionLagging
         expr: pekko_raft_journal_projection_lag_seconds > 300
         for: 15m

@@ -455,3 +455,18 @@ tests:
             exp_annotations:
               summary: "shop: a has groups that are leaderless"
               description: "`raft groups` names them: see docs/many-groups.md"
+  - name: an exception has stopped a singleton, until its node is restarted
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_singletons_failed{cluster="shop", instance="a"}', values: "0x4 1x10 0x10" }
+      - { series: 'pekko_raft_singletons_failed{cluster="shop", instance="b"}', values: "0x30" }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: RaftSingletonFailed }
+      - eval_time: 6m
+        alertname: RaftSingletonFailed
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop, instance: a }
+            exp_annotations:
+              summary: "shop: an exception has stopped a singleton on a"
+              description: "`raft health` and that node's log name it. Restart the node: see docs/singleton.md"
+      - { eval_time: 20m, alertname: RaftSingletonFailed }

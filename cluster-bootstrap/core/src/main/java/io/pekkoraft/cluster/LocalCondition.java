@@ -82,7 +82,7 @@ record LocalCondition(
                 .map(SystemService::obstacle)
                 .filter(text -> !text.isEmpty())
                 .findFirst()
-                .orElse("");
+                .orElseGet(FailedSingletons.of(here.system())::describe);
     NodeConfiguration.ListedMember self = here.configuration().self();
     return new RemoteAnswer.Condition(
         here.configuration().cluster(),

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.pekkoraft.cluster.FailedSingletons;
 import io.pekkoraft.cluster.backup.BackupAge;
 import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.backup.FetchedBackups;
@@ -21,7 +22,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Registers the process-wide meters: version, disk space, backups, downing and certificate expiry.
+ * Registers the process-wide meters: version, disk space, backups, singletons, downing and
+ * certificate expiry.
  */
 @InternalApi
 public final class ProcessMeters {
@@ -36,6 +38,10 @@ public final class ProcessMeters {
       certificate(registry, "members", Transport.of(system)::certificateSecondsLeft);
     }
     String cluster = system.settings().config().getString("pekko-raft.node.cluster");
+    Gauge.builder("pekko.raft.singletons.failed", FailedSingletons.of(system)::count)
+        .description("Singletons that this process holds although an exception has stopped them")
+        .tag(RaftMetrics.CLUSTER, cluster)
+        .register(registry);
     Duration every = BackupSchedule.Settings.of(system.settings().config()).every();
     if (!every.isZero()) {
       Gauge.builder("pekko.raft.backup.age", BackupAge.of(system)::seconds)

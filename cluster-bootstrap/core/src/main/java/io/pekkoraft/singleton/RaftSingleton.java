@@ -1,6 +1,7 @@
 package io.pekkoraft.singleton;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.cluster.FailedSingletons;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.coordination.actor.ApplicationSession;
@@ -64,6 +65,7 @@ public final class RaftSingleton implements Extension {
     this.system = system;
     this.session = session;
     configuration = SingletonConfiguration.of(system);
+    FailedSingletons.of(system).markUsed();
   }
 
   /**

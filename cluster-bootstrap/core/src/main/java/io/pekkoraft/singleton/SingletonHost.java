@@ -1,5 +1,6 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.cluster.FailedSingletons;
 import io.pekkoraft.coordination.actor.PinnableOffer;
 import io.pekkoraft.mailbox.PauseBudget;
 import io.pekkoraft.session.Session;
@@ -60,6 +61,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   private long token = NONE;
   private boolean running;
   private boolean handingOver;
+  private boolean isLost;
 
   /** A token that was assigned while the instance of an older, lost token is still stopping. */
   private long nextToken = NONE;
@@ -105,7 +107,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         .onMessage(HandOver.class, handOver -> onHandOver(handOver.token()))
         .onMessage(Lost.class, lost -> onLost(lost.token()))
         .onMessage(LeaseChanged.class, changed -> tell(changed.token(), Tenure.Command.CHECK_LEASE))
-        .onMessage(Tenure.InstanceStopped.class, ended -> onInstanceStopped(ended.token()))
+        .onMessage(Tenure.InstanceStopped.class, this::onInstanceStopped)
         .onMessage(Tenure.GivenUp.class, givenUp -> onHandOver(givenUp.token()))
         .onMessage(ShutdownEnds.class, ends -> tell(token, Tenure.Command.STOP_OVERDUE))
         .onSignal(PostStop.class, stopped -> onEnd())
@@ -149,6 +151,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     queue = null;
     running = true;
     handingOver = false;
+    isLost = false;
+    failures().remove(singleton.name());
     // Put the token into the singleton's status before the instance starts. The instance, or an
     // actor that it contacts, may read the status at once.
     local.counters().hosts(OptionalLong.of(assigned));
@@ -169,7 +173,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     tenure = started;
     // If the tenure fails, its instance stops too. The watch then sends InstanceStopped to this
     // host.
-    getContext().watchWith(started, new Tenure.InstanceStopped(assigned));
+    getContext().watchWith(started, new Tenure.InstanceStopped(assigned, /* byException= */ true));
   }
 
   private Behavior<Command> onHandOver(long asked) {
@@ -181,6 +185,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         session.released(sessionName, asked);
       }
       handingOver = true;
+      failures().remove(singleton.name());
       local.counters().beginsHandOver();
       local.proxy().tell(new SingletonProxy.HandOver(Adapter.toClassic(tenure)));
       // Clear the instance's location, so that other proxies buffer their messages. If they kept
@@ -195,6 +200,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       nextToken = NONE;
     } else if (lost == token) {
       handingOver = false;
+      isLost = true;
+      failures().remove(singleton.name());
       tell(lost, Tenure.Command.LOST);
       // Abort the instance directly too. The tenure may be blocked on the instance's full mailbox,
       // and an instance that has lost its lease never empties that mailbox.
@@ -213,12 +220,15 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     return this;
   }
 
-  private Behavior<Command> onInstanceStopped(long ended) {
+  private Behavior<Command> onInstanceStopped(Tenure.InstanceStopped stopped) {
+    long ended = stopped.token();
     if (ended == token && running) {
       running = false;
       local.counters().hosts(OptionalLong.empty());
       if (handingOver) {
         session.released(sessionName, ended);
+      } else if (stopped.byException() && !isLost) {
+        failures().add(singleton.name());
       }
       if (nextToken != NONE) {
         long next = nextToken;
@@ -227,6 +237,10 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       }
     }
     return this;
+  }
+
+  private FailedSingletons failures() {
+    return FailedSingletons.of(getContext().getSystem());
   }
 
   /** Turns the session's callbacks into messages to the host. */

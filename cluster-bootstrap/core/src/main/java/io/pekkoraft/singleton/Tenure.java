@@ -59,8 +59,12 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     LINGER_ENDED
   }
 
-  /** Tells the host that the instance has stopped. */
-  record InstanceStopped(long token) implements SingletonHost.Command {}
+  /**
+   * Tells the host that the instance has stopped.
+   *
+   * @param byException whether an exception has stopped it
+   */
+  record InstanceStopped(long token, boolean byException) implements SingletonHost.Command {}
 
   /**
    * Tells the host that this tenure gives up the singleton. The host releases the token once the
@@ -222,7 +226,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       scheduleProgressCheck();
       getContext()
           .getLog()
-          .info(
+          .warn(
               "Singleton '{}' with token {} goes on: its lease is valid again",
               singleton.name(),
               token);
@@ -336,7 +340,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     } else {
       stoppedByItself(terminated);
     }
-    local.host().tell(new InstanceStopped(token));
+    local.host().tell(new InstanceStopped(token, terminated instanceof ChildFailed));
     return lingerIfEnded();
   }
 

@@ -79,9 +79,9 @@ public sealed interface RemoteAnswer {
    * @param cluster the value of {@code pekko-raft.node.cluster}
    * @param id the node's id; empty for a client
    * @param unready why the node is not ready; empty if it is
-   * @param obstacle why some of its entities cannot work; empty if no such problem is known. This
-   *     text can be empty even if the node is not ready, because entities can use the members on
-   *     other nodes
+   * @param obstacle why some of its entities or singletons cannot work; empty if no such problem is
+   *     known. This text can be empty even if the node is not ready, because entities can use the
+   *     members on other nodes
    */
   record Condition(String cluster, String id, String unready, String obstacle, List<Peer> peers)
       implements RemoteAnswer {}

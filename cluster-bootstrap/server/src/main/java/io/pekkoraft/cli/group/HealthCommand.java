@@ -24,7 +24,8 @@ import picocli.CommandLine.Command;
       "Say whether the group can take writes.",
       "The exit code is 0 if a write can succeed, even while a member is missing, and 1 otherwise.",
       "With --member, it checks all groups of that process, and the least healthy group determines"
-          + " the exit code. The code is also 1 if any node is unable to run its entities."
+          + " the exit code. The code is also 1 if any node is unable to run its entities, or if an"
+          + " exception has stopped a singleton."
     },
     footer = {
       "  raft health --node 10.0.0.1:8080,10.0.0.2:8080",

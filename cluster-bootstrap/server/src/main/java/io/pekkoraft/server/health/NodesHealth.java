@@ -1,5 +1,6 @@
 package io.pekkoraft.server.health;
 
+import io.pekkoraft.cluster.FailedSingletons;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.server.health.HealthVerdict.Level;
 import java.util.ArrayList;
@@ -63,7 +64,12 @@ public record NodesHealth(List<Row> rows) {
    * otherwise.
    */
   public Optional<HealthVerdict> verdict() {
-    return verdict(State.CANNOT_WORK, Level.FAILING, "Entities cannot work on ")
+    boolean onlySingletons =
+        rows.stream()
+            .filter(row -> row.state == State.CANNOT_WORK)
+            .allMatch(row -> row.problem.startsWith(FailedSingletons.PROBLEM));
+    String headline = onlySingletons ? "A singleton has failed on " : "Entities cannot work on ";
+    return verdict(State.CANNOT_WORK, Level.FAILING, headline)
         .or(() -> verdict(State.NOT_READY, Level.DEGRADED, "Not ready: "));
   }
 
