@@ -273,9 +273,10 @@ public final class ConfigurationReader {
     }
     if (members.isEmpty()) {
       throw wrongMembers(
-          "the list of members is empty; list all nodes, the same on each of them. A test that"
-              + " needs the journal or a group can include pekko-raft-dev.conf, in place of"
-              + " pekko-raft-test.conf");
+          "the list of members is empty; list all nodes, the same on each of them. A single process"
+              + " for development, or a test that needs the journal or a group, can include"
+              + " pekko-raft-dev.conf, in place of any pekko-raft-test.conf: include"
+              + " classpath(\"pekko-raft-dev.conf\")");
     }
     return List.copyOf(members);
   }

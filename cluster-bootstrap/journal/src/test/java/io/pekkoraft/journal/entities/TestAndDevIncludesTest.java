@@ -9,6 +9,7 @@ import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.actor.RaftDowningProvider;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.testing.Checkout;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
@@ -178,6 +179,18 @@ class TestAndDevIncludesTest {
     ActorTestKit kit = start(production() + TEST);
     assertThatThrownBy(() -> RaftJournal.get(kit.system()))
         .hasMessageContaining("pekko-raft-dev.conf");
+  }
+
+  @Test
+  void the_include_that_the_error_recommends_is_enough_for_a_replicated_state() {
+    var counter = Replicated.of("counter", 0L, Long.class, Long::sum);
+    ActorTestKit bare = start("");
+    assertThatThrownBy(() -> PekkoRaft.get(bare.system()).start(counter))
+        .hasMessageContaining(DEV.strip());
+
+    assertThat(PekkoRaft.get(start(dev()).system()).start(counter).ask(1L))
+        .succeedsWithin(PATIENCE)
+        .isEqualTo(1L);
   }
 
   @Test
