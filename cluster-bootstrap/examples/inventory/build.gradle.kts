@@ -30,4 +30,8 @@ dependencies {
 
 layout.buildDirectory = file("target/gradle")
 
-tasks.test { useJUnitPlatform() }
+tasks.test {
+  useJUnitPlatform()
+  systemProperties(providers.systemPropertiesPrefixedBy("raft.").get() + ("raft.forwarded" to "true"))
+  testLogging.showStandardStreams = true
+}
