@@ -306,10 +306,26 @@ public final class Cluster extends MessagesInHand {
    * @return the operation, which gets its outcome while virtual time passes
    */
   public Operation propose(String name, byte[] command, Duration timeout) {
+    return told(
+        simulation.workload().describeCommand(command),
+        name,
+        simulation.operations().propose(member(name), command, 0, timeout, outcome -> {}));
+  }
+
+  /** Adds a proposal to the failure report. */
+  private Operation told(String command, String name, Operation operation) {
     simulation
         .story()
-        .request("propose " + simulation.workload().describeCommand(command) + " through " + name);
-    return simulation.operations().propose(member(name), command, 0, timeout, outcome -> {});
+        .request(
+            () -> "propose " + command + " through " + name,
+            () -> {
+              Outcome outcome = operation.outcome();
+              if (outcome instanceof Outcome.Committed committed) {
+                return "committed at index " + committed.index();
+              }
+              return outcome == null ? null : new Story.NotDone(outcome);
+            });
+    return operation;
   }
 
   /**
@@ -375,8 +391,7 @@ public final class Cluster extends MessagesInHand {
 
   /** Proposes a generated command of 16 bytes through a member, and returns at once. */
   public Operation propose(String name) {
-    simulation.story().request("propose a command through " + name);
-    return simulation.operations().propose(member(name), 16, TIMEOUT);
+    return told("a command", name, simulation.operations().propose(member(name), 16, TIMEOUT));
   }
 
   /** Proposes a generated command through a member, and waits until it is committed. */
@@ -405,8 +420,9 @@ public final class Cluster extends MessagesInHand {
    * @throws io.pekkoraft.api.RaftRequestException if the command gets no reply
    */
   public <R> R ask(String member, Command<R> command) {
-    simulation.story().request("ask " + command + " through " + member);
-    return await(anyRef(member).ask(command));
+    CompletableFuture<R> reply = anyRef(member).ask(command).toCompletableFuture();
+    simulation.story().request(() -> "ask " + command + " through " + member, reply);
+    return await(reply);
   }
 
   /**
@@ -416,8 +432,9 @@ public final class Cluster extends MessagesInHand {
    * @throws io.pekkoraft.api.RaftRequestException if the query gets no reply
    */
   public <R> R read(String member, Query<R> query) {
-    simulation.story().request("read " + query + " through " + member);
-    return await(anyRef(member).read(query));
+    CompletableFuture<R> reply = anyRef(member).read(query).toCompletableFuture();
+    simulation.story().request(() -> "read " + query + " through " + member, reply);
+    return await(reply);
   }
 
   /**

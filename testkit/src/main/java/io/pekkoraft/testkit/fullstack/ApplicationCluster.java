@@ -411,6 +411,9 @@ public final class ApplicationCluster implements AutoCloseable {
    */
   public <T> T await(String what, Duration limit, CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
+    if (!future.isDone() && !world.story().hasJustRequested()) {
+      world.story().request(() -> "await " + what, future);
+    }
     world.time().watch(future);
     await(what, limit, future::isDone);
     return future.join();

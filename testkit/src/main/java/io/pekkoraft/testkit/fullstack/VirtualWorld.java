@@ -9,6 +9,7 @@ import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.process.VirtualConfigurations;
 import io.pekkoraft.testkit.fullstack.process.VirtualTime;
 import io.pekkoraft.testkit.fullstack.process.WithoutManifests;
+import io.pekkoraft.testkit.fullstack.recording.UserRequests;
 import io.pekkoraft.testkit.fullstack.recording.WorldListener;
 import io.pekkoraft.testkit.fullstack.recording.WorldRecorder;
 import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 @StableApi
 public final class VirtualWorld {
+  /** An idle application takes some 250 steps a second, and its picture has to reach the fault. */
+  private static final int PICTURE_STEPS = Integer.getInteger("raft.picture.steps", 100_000);
+
   private final long seed;
   private final String replay;
   private final SplittableRandom random;
@@ -50,6 +54,7 @@ public final class VirtualWorld {
   private final ClassLoader classLoader = WithoutManifests.ofThread();
   private final WorldTrace trace = new WorldTrace();
   private final Story story = new Story(this::nowNanos);
+  private final UserRequests requests = new UserRequests(story);
   private final List<Runnable> checks = new ArrayList<>();
   private final List<AssertionError> problems = new ArrayList<>();
   private WorldListener listener = WorldListener.NONE;
@@ -119,6 +124,11 @@ public final class VirtualWorld {
   @InternalApi
   public Story story() {
     return story;
+  }
+
+  @InternalApi
+  public UserRequests requests() {
+    return requests;
   }
 
   private boolean isWrong() {
@@ -269,7 +279,7 @@ public final class VirtualWorld {
    * only the newest picture keeps recording.
    */
   public Picture picture() {
-    WorldRecorder recorder = new WorldRecorder(this, Picture.MAX_STEPS);
+    WorldRecorder recorder = new WorldRecorder(this, PICTURE_STEPS);
     listener = recorder;
     return Picture.of(recorder);
   }

@@ -105,7 +105,8 @@ final class FailureReport {
   private List<String> expectation(Throwable failure) {
     String message = failure instanceof AssertionError ? failure.getMessage() : null;
     List<String> lines =
-        new ArrayList<>(Objects.requireNonNullElse(message, failure.toString()).lines().toList());
+        new ArrayList<>(
+            compact(Objects.requireNonNullElse(message, failure.toString())).lines().toList());
     lines.removeIf(line -> line.isBlank() || line.contains(replay()));
     if (failure instanceof InvariantViolation violation) {
       // The name of an invariant says what should be true. Add "failed", or the reader would take
@@ -118,6 +119,11 @@ final class FailureReport {
       lines.add(MESSAGE_LINES / 2, "...");
     }
     return lines;
+  }
+
+  /** Joins the lines of a list, because AssertJ gives each element a line of its own. */
+  static String compact(String message) {
+    return message.replaceAll(",\\R +", ", ");
   }
 
   /**

@@ -100,7 +100,7 @@ final class TestRun {
       failed =
           started == null ? withoutSteps(failure) : started.choices().result(plan.seed(), failure);
       if (picture != null) {
-        picture.failed(failure.toString());
+        picture.failed(FailureReport.compact(failure.toString()));
       }
     }
   }

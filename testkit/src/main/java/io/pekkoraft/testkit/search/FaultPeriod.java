@@ -112,7 +112,7 @@ public final class FaultPeriod {
    *     random faults
    */
   public long start(@Nullable String script, long seed) {
-    choices.story().step("faults for " + Story.seconds(lengthNanos));
+    choices.story().calmStep("faults for " + Story.seconds(lengthNanos));
     List<ScriptStep> given;
     if (script == null) {
       String length =
@@ -208,7 +208,7 @@ public final class FaultPeriod {
         step.forNanos() == ScriptStep.NONE ? lengthNanos + 1 : step.atNanos() + step.forNanos(),
         () -> {
           ScriptStep begun = Objects.requireNonNull(named.get());
-          choices.story().step("end of " + begun.action());
+          choices.story().calmStep("end of " + begun.action());
           apply(verb.end(), begun);
         });
   }
@@ -295,7 +295,7 @@ public final class FaultPeriod {
   /** Ends the period. The caller then ends the faults that remain. */
   public void finish() {
     over = true;
-    choices.story().step("end of all faults");
+    choices.story().calmStep("end of all faults");
   }
 
   /**

@@ -4,36 +4,54 @@ import io.pekkoraft.api.RaftStatus;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timeline for a failure report. It lists a test's steps and the members' role changes, and is
- * shortened to fit on one screen.
+ * A timeline for a failure report. It lists a test's steps, its requests and the members' role
+ * changes, and is shortened to fit on one screen.
  */
 public final class Story {
   public static final String WAITED = "The test waited ";
 
+  /** The outcome of a message that expects no reply. */
+  public static final Object NO_REPLY = new Object();
+
+  /** The outcome of a request that has failed without an exception. */
+  public static final class NotDone extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    public NotDone(Object outcome) {
+      super(String.valueOf(outcome), null, false, false);
+    }
+  }
+
   private static final int SHOWN = 24;
   private static final int OPENING = 8;
-  private static final int LAST_REQUESTS = 6;
+  private static final int REQUESTS = 10;
   private static final int KEPT = 500;
   private static final int WIDTH = 110;
 
   /** The kinds of lines, in the order in which a long story omits them. */
   private enum Kind {
     DETAIL,
-    REQUEST,
     EVENT,
     STEP
   }
 
-  private record Line(long nanos, Kind kind, String text) {}
+  private record Line(long position, long nanos, Kind kind, String text) {}
 
   private final LongSupplier clock;
   private final List<Line> lines = new ArrayList<>();
+  private final RequestLines requests = new RequestLines();
   private long count;
   private String mark = "";
   private @Nullable String leader;
@@ -54,8 +72,14 @@ public final class Story {
 
   /** Adds an action of the test, or a fault. */
   public void step(String text) {
+    requests.faultAt(nowNanos());
     add(Kind.STEP, text + mark);
     mark = "";
+  }
+
+  /** Adds a step that causes no trouble itself, such as the end of a fault. */
+  void calmStep(String text) {
+    add(Kind.STEP, text);
   }
 
   /**
@@ -66,9 +90,32 @@ public final class Story {
     mark = text;
   }
 
-  /** Adds a request of a client. A test may send hundreds of them. */
-  public void request(String text) {
-    add(Kind.REQUEST, text);
+  /**
+   * Adds a request of a client. Both suppliers are called only later, and must not change the run.
+   *
+   * @param outcome returns the reply, a {@link Throwable} if the request has failed, or null while
+   *     there is no answer
+   */
+  public void request(Supplier<String> what, Supplier<@Nullable Object> outcome) {
+    requests.add(new RequestLines.Request(count++, nowNanos(), what, outcome));
+  }
+
+  /** Adds a request whose outcome is that of a stage. */
+  public void request(Supplier<String> what, CompletableFuture<?> reply) {
+    request(what, () -> outcome(reply));
+  }
+
+  private static @Nullable Object outcome(CompletableFuture<?> reply) {
+    try {
+      return reply.isDone() ? Objects.requireNonNullElse(reply.join(), "null") : null;
+    } catch (CompletionException | CancellationException failure) {
+      return failure;
+    }
+  }
+
+  /** Returns whether a request has been added at the present instant. */
+  public boolean hasJustRequested() {
+    return requests.hasOneAt(nowNanos());
   }
 
   /** Adds a consequence of the steps. */
@@ -79,8 +126,7 @@ public final class Story {
   /** Appends words to the last line. */
   void extend(String words) {
     Line last = lines.remove(lines.size() - 1);
-    count--;
-    add(last.kind(), last.text() + " " + words);
+    lines.add(new Line(last.position(), last.nanos(), last.kind(), cut(last.text() + " " + words)));
   }
 
   /**
@@ -108,21 +154,18 @@ public final class Story {
   }
 
   private void add(Kind kind, String text) {
-    count++;
-    lines.add(
-        new Line(
-            nowNanos(), kind, text.length() > WIDTH ? text.substring(0, WIDTH) + "..." : text));
+    lines.add(new Line(count++, nowNanos(), kind, cut(text)));
     if (lines.size() > KEPT) {
       shorten(lines);
     }
   }
 
+  private static String cut(String text) {
+    return text.length() > WIDTH ? text.substring(0, WIDTH) + "..." : text;
+  }
+
   /** Omits the least important lines first. The first steps and the last lines always stay. */
   private static void shorten(List<Line> lines) {
-    if (lines.size() > SHOWN) {
-      List<Line> requests = lines.stream().filter(line -> line.kind() == Kind.REQUEST).toList();
-      requests.subList(0, Math.max(0, requests.size() - LAST_REQUESTS)).forEach(lines::remove);
-    }
     for (Kind kind : Kind.values()) {
       int index = kind == Kind.STEP ? OPENING : 0;
       while (lines.size() > SHOWN && index < lines.size() - OPENING / 2) {
@@ -146,16 +189,21 @@ public final class Story {
 
   /** Returns the story under a heading, or an empty string if nothing has happened. */
   public String text() {
-    if (lines.isEmpty()) {
+    if (count == 0) {
       return "";
     }
     List<Line> shown = new ArrayList<>(lines);
     shorten(shown);
+    for (RequestLines.Request request :
+        requests.mostTelling(Math.max(REQUESTS, SHOWN - shown.size()))) {
+      shown.add(new Line(request.position(), request.nanos(), Kind.STEP, request.text()));
+    }
+    shown.sort(Comparator.comparingLong(Line::position));
     StringBuilder text = new StringBuilder("Steps and changes of role");
     text.append(shown.size() < count ? " (" + shown.size() + " of " + count + "):\n" : ":\n");
     for (Line line : shown) {
       text.append(String.format(Locale.ROOT, "%9.3f s  ", line.nanos() / 1e9));
-      text.append(line.kind() == Kind.STEP || line.kind() == Kind.REQUEST ? "" : "    ")
+      text.append(line.kind() == Kind.STEP ? "" : "    ")
           .append(line.text().replace('\n', ' '))
           .append('\n');
     }

@@ -20,23 +20,29 @@ function makeFamilies(run) {
   });
   const heartbeats = families.get('heartbeat');
   heartbeats.shown = heartbeats.count <= 40 || heartbeats.count < 0.2 * run.messages.length;
+  if (run.ofApplication) {
+    families.forEach((family) => {
+      family.shown = ['application', 'timers', 'clients'].includes(family.name);
+    });
+  }
   return families;
 }
 
-/** A message of a hidden family is still shown if it led to a decision. */
+/** A message of a hidden family is still shown if it led to a decision, except beside an application's messages. */
 function showsMessage(view, message) {
   const end = view.run.steps[message.endStep];
-  return view.families.get(message.kind.family).shown || (end !== undefined && end.notes.length > 0);
+  return view.families.get(message.kind.family).shown || (!view.run.ofApplication && end !== undefined && end.notes.length > 0);
 }
 
 /** A step with a decision is always shown. */
 function showsStep(view, step) {
   if (step.message) {
-    return showsMessage(view, step.message);
+    return showsMessage(view, step.message) || step.notes.length > 0;
   }
   const family = SORT_FAMILIES[step.sort];
   if (step.sort === 'own' && step.notes.length === 0) {
-    return view.families.get(family).shown && (step.sent.some((sent) => showsMessage(view, sent)) || step.changes.length > 0);
+    const changes = step.changes.some(({field}) => !view.run.ofApplication || LOOKS.includes(view.run.fields[field]));
+    return view.families.get(family).shown && (step.sent.some((sent) => showsMessage(view, sent)) || changes);
   }
   return family === undefined || view.families.get(family).shown || (step.sort === 'own' && step.notes.length > 0);
 }
@@ -117,6 +123,14 @@ function endStep(view, direction) {
 
 function violationStep(view) {
   return view.run.violation >= 0 ? view.run.violation : view.run.steps.length - 1;
+}
+
+/** Returns the first fault of a failed run, or else its first held message, or else the violation. */
+function faultStep(view) {
+  const isRepair = (step) => /^(starts|goes on|its process goes on|heal)/.test(step.what);
+  const before = view.run.steps.slice(0, violationStep(view));
+  const step = before.find((one) => one.sort === 'fault' && !isRepair(one)) || before.find((one) => one.message?.held);
+  return step ? step.index : violationStep(view);
 }
 
 // --- zoom

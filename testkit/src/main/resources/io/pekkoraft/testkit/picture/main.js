@@ -155,8 +155,8 @@ function applyAddress(view) {
   }
   const step = Number(wanted.get('step')) - view.run.forgotten - 1;
   const valid = wanted.has('step') && step >= 0 && step < view.run.steps.length;
-  // A real incident opens at its newest step, and a simulation at its first.
-  view.choose(valid ? step : view.run.invariant ? violationStep(view) : endStep(view, 'originMillis' in view.run ? 1 : -1));
+  // A real incident opens at its newest step, a failed simulation at its fault, and any other at its first step.
+  view.choose(valid ? step : view.run.invariant ? faultStep(view) : endStep(view, 'originMillis' in view.run ? 1 : -1));
   if (wanted.has('search')) {
     document.getElementById('search').value = wanted.get('search');
     search(view, wanted.get('search'));

@@ -35,6 +35,7 @@ function readRun(text) {
   const bands = data.bands.map(([what, start, end]) => ({what, start, end}));
   const run = {...data, kinds, messages, steps, operations, bands};
   run.place = Object.fromEntries(run.fields.map((name, i) => [name, i]));
+  run.ofApplication = kinds.some((kind) => kind.family === 'application');
   run.timelines = timelines(run);
   run.known = run.fields.map((name, i) => run.timelines.some((states) => states.some(({values}) => values[i] !== null && values[i] !== '')));
   run.pieces = run.timelines.map((states) => piecesOf(run, states));

@@ -172,10 +172,13 @@ class ShrunkFaultsTest {
   }
 
   @Test
-  void the_failure_report_shows_the_role_changes_even_after_many_requests() {
+  void the_failure_report_shows_the_role_changes_and_some_of_many_requests() {
     String report = report("sends_many_requests");
     assertThat(report).contains("becomes candidate");
-    assertThat(report.lines().filter(line -> line.contains("propose"))).hasSize(6);
+    assertThat(report.lines().filter(line -> line.contains("propose")))
+        .hasSizeBetween(10, 20)
+        .anyMatch(line -> line.contains("=> Indeterminate"))
+        .anyMatch(line -> line.contains("=> NoLeader"));
   }
 
   @ParameterizedTest

@@ -82,6 +82,13 @@ class BrowserTest {
   }
 
   @Test
+  void a_failed_run_opens_at_its_fault() {
+    open(world);
+    open(simulated);
+    assertThat(browser.evaluate(WHAT)).startsWith("world: cut ");
+  }
+
+  @Test
   void keys_move_between_steps_and_update_the_panel() {
     browser.press("Home");
     String first = browser.evaluate(STEP);

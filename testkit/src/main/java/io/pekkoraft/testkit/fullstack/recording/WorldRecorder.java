@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.ActorSelectionMessage;
+import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,8 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
   public WorldRecorder(VirtualWorld world, int maxSteps) {
     super(List.of(), Set.of("applied"), maxSteps);
     this.world = world;
+    // The page hides the library's traffic if it knows a kind of the application, even unused.
+    recording().addKind(new Kind("", "", "application", false, List.of()));
     step(Recording.WORLD, Sort.NOTE, "recording begins", null);
     for (Machine machine : world.machines()) {
       added(machine);
@@ -165,7 +168,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
         type -> {
           String name = type.getName();
           String words = name.substring(name.lastIndexOf('.') + 1).replace('$', '.');
-          boolean ours = name.startsWith("io.pekkoraft.") || name.startsWith("org.apache.pekko.");
+          boolean ours = UserRequests.isOfLibrary(type) && !StatusReply.class.equals(type);
           return recording()
               .addKind(new Kind(words, words, ours ? "other" : "application", false, List.of()));
         });
