@@ -23,7 +23,8 @@ import scala.runtime.BoxedUnit;
  * pekko.loggers}.
  *
  * <ul>
- *   <li>Remoting warnings that need no action are logged at INFO level.
+ *   <li>Remoting warnings that need no action are logged at INFO level, and at DEBUG when they
+ *       repeat. The advice to use Pekko Cluster is logged at DEBUG.
  *   <li>A handshake for a wrong address, or an untrusted certificate, causes only one warning for
  *       each peer.
  *   <li>If a tool connects without knowing the name of this actor system, the logger sends it that
@@ -38,10 +39,11 @@ public final class RemotingLogger extends Slf4jLogger {
   /** Warnings that need no action. The group itself deals with unreachable members. */
   private static final Pattern NORMAL =
       Pattern.compile(
-          "Pekko Cluster not in use"
-              + "|\\[outbound connection to \\["
+          "\\[outbound connection to \\["
               + "|Outbound [a-z ]+ to \\[[^]]*] failed(\\. Restarting it| after shutdown)"
               + "|Quarantine of \\[[^]]*] ignored because unknown UID");
+
+  private static final String NO_CLUSTER = "Pekko Cluster not in use";
 
   private static final Pattern WRONG_ADDRESS =
       Pattern.compile(
@@ -66,6 +68,9 @@ public final class RemotingLogger extends Slf4jLogger {
   private static final int MAX_REPORTED = 100;
 
   private final Set<String> reported = new HashSet<>();
+
+  /** The harmless warnings so far. Remoting repeats them for as long as a member is down. */
+  private final Set<String> harmless = new HashSet<>();
 
   /**
    * Gets the logger under SLF4J's initialization lock. Another actor may be initializing SLF4J
@@ -115,8 +120,13 @@ public final class RemotingLogger extends Slf4jLogger {
           noTrust.group("to"),
           noTrust.group("why"));
     }
-    if (NORMAL.matcher(message).lookingAt()) {
-      return new Logging.Info(warning.logSource(), warning.logClass(), message);
+    if (message.startsWith(NO_CLUSTER) || NORMAL.matcher(message).lookingAt()) {
+      if (harmless.size() >= MAX_REPORTED) {
+        harmless.clear();
+      }
+      return !message.startsWith(NO_CLUSTER) && harmless.add(message)
+          ? new Logging.Info(warning.logSource(), warning.logClass(), message)
+          : new Logging.Debug(warning.logSource(), warning.logClass(), message);
     }
     Matcher wrong = WRONG_ADDRESS.matcher(message);
     if (!wrong.lookingAt()) {

@@ -83,7 +83,9 @@ class FirstStartTest {
           PekkoRaft.get(systems.start("b", "pekko.loglevel = INFO"))
               .start("counter", new Counter());
       assertThat(Systems.count(b, "one")).isEqualTo(1);
-      assertThat(logged("Pekko Cluster not in use")).isTrue();
+      assertThat(log)
+          .filteredOn(event -> event.getLevel().isGreaterOrEqual(Level.INFO))
+          .noneMatch(event -> event.getFormattedMessage().contains("Pekko Cluster not in use"));
       // Ignores the warnings of pekko-raft itself, because they depend on timing.
       log.removeIf(event -> event.getLoggerName().startsWith("io.pekkoraft"));
       assertThat(warnings()).isEmpty();
@@ -129,6 +131,10 @@ class FirstStartTest {
       Systems.await("all earlier events are logged", () -> logged("the last"));
       assertThat(warnings()).filteredOn(text -> text.startsWith(toA)).hasSize(1);
       assertThat(logged("Dropping Handshake Request")).isFalse();
+      assertThat(log)
+          .filteredOn(event -> event.getLevel().equals(Level.INFO))
+          .filteredOn(event -> event.getFormattedMessage().equals(untrusted))
+          .hasSize(1);
       assertThat(warnings())
           .filteredOn(text -> text.contains("PKIX path building failed"))
           .singleElement()
