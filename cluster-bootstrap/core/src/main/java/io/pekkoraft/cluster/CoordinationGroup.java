@@ -1,10 +1,12 @@
 package io.pekkoraft.cluster;
 
 import com.typesafe.config.ConfigException;
+import io.pekkoraft.cluster.address.ClusterAddresses;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.SessionsFile;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.coordination.actor.ApplicationSession;
 import io.pekkoraft.coordination.actor.Coordination;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /** The system group behind singletons and leases, and this process's session with that group. */
@@ -30,6 +33,22 @@ final class CoordinationGroup implements SystemGroup {
   CoordinationGroup(ProcessContext here, LocalGroups groups) {
     this.here = here;
     this.groups = groups;
+    FailedSingletons.of(here.system()).whenUsed(this::answerCondition);
+  }
+
+  /**
+   * Lets {@code raft health} ask this process about its singletons. A process with a Cluster or a
+   * system service answers that question anyway.
+   */
+  private void answerCondition() {
+    ActorSystem<?> system = here.system();
+    if (!SystemServices.isAnyEnabled(system) && !ClusterAddresses.hasCluster(system)) {
+      RemoteAdmin.of(system)
+          .answerCondition(
+              () ->
+                  new LocalCondition(here, PekkoRaft.get(system), List.of(), List.of(this))
+                      .check());
+    }
   }
 
   @Override
