@@ -3,8 +3,7 @@ package io.pekkoraft.persistence.file;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -13,16 +12,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A file of the local file system that no interrupt can close.
  *
- * <p>An interrupt closes a {@link FileChannel}, so reads and writes use a {@link RandomAccessFile}.
- * Only flushes use a separate channel, because {@code RandomAccessFile} cannot flush the data
- * without also flushing the metadata. If an interrupt closes that channel, the flush is repeated on
- * the {@code RandomAccessFile}. Its descriptor was open all along, so it still reports any write
- * error that the interrupt has hidden.
+ * <p>An interrupt closes a {@link java.nio.channels.FileChannel}, so reads and writes use a {@link
+ * RandomAccessFile}. Flushes use an {@link AsynchronousFileChannel}, whose {@code force} blocks the
+ * caller and ignores interrupts. The {@code sync} of a {@code RandomAccessFile} would also flush
+ * the metadata, and on macOS it would leave the data in the drive's cache.
  */
 final class LocalFile implements StorageFile {
   private final Path path;
   private final RandomAccessFile data;
-  private @Nullable FileChannel flushing;
+  private final @Nullable AsynchronousFileChannel flushing;
 
   /** The close callback; null after it has run. */
   private @Nullable Runnable closed;
@@ -32,7 +30,8 @@ final class LocalFile implements StorageFile {
     this.closed = closed;
     this.data = open(path, writable);
     try {
-      this.flushing = writable ? openForFlush(path) : null;
+      this.flushing =
+          writable ? AsynchronousFileChannel.open(path, StandardOpenOption.WRITE) : null;
     } catch (IOException failed) {
       data.close();
       throw failed;
@@ -48,10 +47,6 @@ final class LocalFile implements StorageFile {
           ? new TransientIoException(String.valueOf(anyError.getMessage()), anyError)
           : anyError;
     }
-  }
-
-  private static FileChannel openForFlush(Path path) throws IOException {
-    return FileChannel.open(path, StandardOpenOption.WRITE);
   }
 
   @Override
@@ -93,28 +88,14 @@ final class LocalFile implements StorageFile {
 
   @Override
   public void flush() throws IOException {
-    FileChannel channel = flushing;
-    if (channel == null) {
+    if (flushing == null) {
       throw new IOException("[" + path + "] is open for reading only");
     }
-    boolean interrupted = Thread.interrupted();
-    try {
-      channel.force(false);
-    } catch (ClosedByInterruptException closed) {
-      interrupted = true;
-      Thread.interrupted();
-      data.getFD().sync();
-      flushing = openForFlush(path);
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    flushing.force(false);
   }
 
   @Override
   public void close() throws IOException {
-    FileChannel channel = flushing;
     if (closed != null) {
       closed.run();
       closed = null;
@@ -122,8 +103,8 @@ final class LocalFile implements StorageFile {
     try {
       data.close();
     } finally {
-      if (channel != null) {
-        channel.close();
+      if (flushing != null) {
+        flushing.close();
       }
     }
   }
