@@ -361,7 +361,7 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Done> stop(Duration timeout) {
-    return stop.begin(this, timeout);
+    return stop.begin(this, node, timeout);
   }
 
   @Override

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +49,7 @@ final class OrderedStop {
    * Begins the stop. It allows half of the timeout for transferring the leadership, a quarter for
    * draining the requests, and the rest for stopping the actors.
    */
-  synchronized CompletionStage<Done> begin(RaftGroup group, Duration timeout) {
+  synchronized CompletionStage<Done> begin(RaftGroup group, ActorRef<?> actor, Duration timeout) {
     CompletionStage<Done> present = answer;
     if (present == null) {
       present = Completions.of(system).handOver(Deadlines.fail(system, ended.copy(), timeout));
@@ -55,7 +58,9 @@ final class OrderedStop {
       group
           .transferLeadership(null, quarter.multipliedBy(2))
           .thenCompose(transferred -> drained(quarter))
-          .thenRun(stopActor);
+          .thenRun(stopActor)
+          // A guardian that runs its termination hooks ignores requests to stop its children.
+          .thenRun(((InternalActorRef) Adapter.toClassic(actor))::stop);
     }
     return present;
   }

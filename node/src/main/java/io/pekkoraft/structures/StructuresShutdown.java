@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
  * The task in Pekko's coordinated shutdown that frees the locks, permits, latches and registered
  * keys of a process. Thread-safe.
  *
- * <p>It runs in the last phase before the members stop. HTTP requests, entities and singletons have
- * finished by then, so they keep their locks for as long as they run. A {@link RaftHolding} is
- * released only after its holder has been notified and has stopped. If the holder does not stop in
- * time, the holding is left to expire, because a release would let the next holder run
- * concurrently.
+ * <p>It runs in a late phase, in which the members still run. HTTP requests, entities and
+ * singletons have finished by then, so they keep their locks for as long as they run. A {@link
+ * RaftHolding} is released only after its holder has been notified and has stopped. If the holder
+ * does not stop in time, the holding is left to expire, because a release would let the next holder
+ * run concurrently.
  */
 final class StructuresShutdown implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(StructuresShutdown.class);

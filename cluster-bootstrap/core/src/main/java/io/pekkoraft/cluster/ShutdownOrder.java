@@ -17,9 +17,9 @@ import org.slf4j.event.Level;
 
 /**
  * Registers the tasks for Pekko's coordinated shutdown. Before the node leaves the Cluster, its
- * leaders transfer their leadership, so that no group has to wait for an election. Before the actor
- * system terminates, the members are stopped. The write-ahead log is closed last, after
- * termination.
+ * leaders transfer their leadership, so that no group has to wait for an election. The members are
+ * stopped only after the last phase, when the application's actors have stopped, because a task in
+ * any phase may still write. The write-ahead log is closed last, after termination.
  */
 final class ShutdownOrder {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownOrder.class);
@@ -55,7 +55,13 @@ final class ShutdownOrder {
     String last = CoordinatedShutdown.PhaseBeforeActorSystemTerminate();
     Duration stop = timeout(shutdown, last);
     shutdown.addTask(
-        last, "pekko-raft-stop", () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
+        last,
+        "pekko-raft-stop",
+        () -> {
+          TerminationHook.register(
+              system, () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
+          return CompletableFuture.completedFuture(Done.done());
+        });
   }
 
   /**

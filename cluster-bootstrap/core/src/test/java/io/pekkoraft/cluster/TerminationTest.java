@@ -2,13 +2,21 @@ package io.pekkoraft.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.dispatch.ExecutionContexts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +31,34 @@ class TerminationTest {
       return "";
     } catch (IOException inUse) {
       return inUse.toString();
+    }
+  }
+
+  @Test
+  @Tag("pekko-internals")
+  void a_member_serves_the_actors_of_the_application_until_they_have_stopped() {
+    try (Systems systems = new Systems(temp, "a")) {
+      ActorSystem<Void> system = systems.start("a", "");
+      RaftMember member = PekkoRaft.get(system).start("counter", new Counter());
+      Systems.count(member, "first");
+      CompletableFuture<Outcome> last = new CompletableFuture<>();
+      Behavior<Void> writesAtItsEnd =
+          Behaviors.receive(Void.class)
+              .onSignal(
+                  PostStop.class,
+                  stop -> {
+                    member.propose(new byte[1], Duration.ofMinutes(1)).thenAccept(last::complete);
+                    return Behaviors.same();
+                  })
+              .build();
+      ((ExtendedActorSystem) system.classicSystem())
+          .provider()
+          .guardian()
+          .underlying()
+          .attachChild(Adapter.props(() -> writesAtItsEnd), "writer", false);
+      systems.shutDown("a");
+      assertThat(last.join()).isInstanceOf(Outcome.Committed.class);
+      assertThat(member.whyNotStarted()).isEqualTo("this member was stopped");
     }
   }
 
