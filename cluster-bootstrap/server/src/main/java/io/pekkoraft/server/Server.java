@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -42,14 +43,7 @@ public final class Server {
       if (options == null) {
         return 0;
       }
-      logVersion();
-      ServerConfiguration configuration =
-          ConfigurationLoader.load(file(options, System.getenv()), System.getenv());
-      RunningNode node = RunningNode.start(configuration, this::reportFailure);
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
-      if (configuration.stopWhenStdinEnds()) {
-        stopAtEndOf(System.in);
-      }
+      start(options);
       return ended.join();
     } catch (OperatorException wrong) {
       reportFailure(wrong);
@@ -58,7 +52,25 @@ public final class Server {
       // An Error is caught too. Otherwise the threads that have already started would keep a
       // useless process alive.
       unexpected.printStackTrace();
+      ended.complete(UNEXPECTED);
       return UNEXPECTED;
+    }
+  }
+
+  /** Starts the node. A signal during the start stops the node as soon as it has started. */
+  private void start(ServerCommand options) {
+    CompletableFuture<Optional<RunningNode>> started = new CompletableFuture<>();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started.join()), "stop"));
+    try {
+      logVersion();
+      ServerConfiguration configuration =
+          ConfigurationLoader.load(file(options, System.getenv()), System.getenv());
+      started.complete(Optional.of(RunningNode.start(configuration, this::reportFailure)));
+      if (configuration.stopWhenStdinEnds()) {
+        stopAtEndOf(System.in);
+      }
+    } finally {
+      started.complete(Optional.empty());
     }
   }
 
@@ -118,8 +130,8 @@ public final class Server {
    * The shutdown hook. Halts the JVM explicitly, because a signal would otherwise give a non-zero
    * exit code for a requested stop.
    */
-  private void stop(RunningNode node) {
-    node.stop();
+  private void stop(Optional<RunningNode> node) {
+    node.ifPresent(RunningNode::stop);
     Runtime.getRuntime().halt(ended.getNow(0));
   }
 

@@ -30,6 +30,9 @@ final class MockNodes implements AutoCloseable {
   /** Makes the mock block until the test ends. */
   static final String FREEZE = "freeze";
 
+  /** Makes the mock begin a response, and then block until the test ends. */
+  static final String STALL = "stall";
+
   final List<Request> requests = new CopyOnWriteArrayList<>();
   volatile String leader = "a";
 
@@ -89,10 +92,14 @@ final class MockNodes implements AutoCloseable {
                 exchange.getRequestHeaders().getFirst("Idempotency-Key"), ""),
             new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
     String answer = answer(id, method + " " + exchange.getRequestURI().getPath());
-    if (answer.equals(FREEZE)) {
-      closed.join();
+    if (answer.equals(STALL)) {
+      exchange.sendResponseHeaders(200, 0);
+      exchange.getResponseBody().write('p');
+      exchange.getResponseBody().flush();
     }
-    if (!answer.equals(FREEZE) && !answer.equals(HANG_UP)) {
+    if (answer.equals(FREEZE) || answer.equals(STALL)) {
+      closed.join();
+    } else if (!answer.equals(HANG_UP)) {
       byte[] body = answer.substring(4).replace('\'', '"').getBytes(UTF_8);
       exchange
           .getResponseHeaders()

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
@@ -278,6 +279,10 @@ public final class BackupDriver {
     return Steps.repeat(
         mayBlock,
         () -> {
+          if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) {
+            // No process would answer any more, so every group would fall back to its last backup.
+            return Steps.failed("the actor system is terminating");
+          }
           String group = left.poll();
           if (group == null) {
             return CompletableFuture.completedFuture(false);

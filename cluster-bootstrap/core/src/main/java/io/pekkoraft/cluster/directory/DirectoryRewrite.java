@@ -9,6 +9,7 @@ import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StoreDirectories;
 import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -149,7 +150,8 @@ public final class DirectoryRewrite {
   }
 
   /**
-   * Writes a new data directory, which is marked as unfinished until it is complete. Blocks.
+   * Writes a new data directory, which is marked as unfinished until it is complete. Blocks. If the
+   * thread is interrupted, the method removes what it has written, and fails.
    *
    * @param into a directory that is empty or does not exist yet
    */
@@ -158,12 +160,29 @@ public final class DirectoryRewrite {
       throws IOException {
     Path directory = LocalDirectory.requireUnambiguous(into);
     requireEmpty(directory);
+    boolean isNew = Files.notExists(directory);
     try (DataDirectory data =
         DataDirectory.open(new DirectoryStorageProvider(), directory, cluster, node, random)) {
       if (Files.exists(directory.resolve(StoreDirectories.JOURNAL))) {
         throw notEmpty(directory); // a concurrent restore or recovery came first
       }
       fill(data, content);
+    } catch (IOException failed) {
+      if (!Thread.currentThread().isInterrupted() || !isUnfinished(directory)) {
+        throw failed;
+      }
+      discard(directory);
+      if (isNew && isEmpty(directory)) {
+        DirectoryTree.deleteLocal(directory);
+      }
+      throw new IOException("the command was interrupted, and nothing was changed", failed);
+    }
+  }
+
+  /** Fails if the thread is interrupted. Long steps call this, because files ignore interrupts. */
+  public static void requireUninterrupted() throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException();
     }
   }
 
@@ -175,6 +194,7 @@ public final class DirectoryRewrite {
         content.write(data, log);
       }
       FileOwner.copy(data.path(), data.path());
+      requireUninterrupted();
       data.files().delete(MARK);
       data.files().syncDirectory();
     } catch (IOException failed) {

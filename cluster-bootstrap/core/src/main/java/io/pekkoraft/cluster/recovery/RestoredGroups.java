@@ -2,6 +2,7 @@ package io.pekkoraft.cluster.recovery;
 
 import io.pekkoraft.cluster.backup.StoredBackup;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.GroupDirectory;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
@@ -16,6 +17,7 @@ import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
@@ -80,7 +82,7 @@ public final class RestoredGroups {
             List.of(
                 new Member(directory.identity().node(), directory.identity().incarnation(), "")));
     try (SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(directory.snapshots()));
-        InputStream bytes = BackupFile.openState(backup.file())) {
+        InputStream bytes = interruptible(BackupFile.openState(backup.file()))) {
 
       SnapshotFile file =
           files.copyFrom(bytes, header.last().index(), header.length(), header.contentHash());
@@ -96,5 +98,15 @@ public final class RestoredGroups {
                   file.contentHash())));
       return state;
     }
+  }
+
+  private static InputStream interruptible(InputStream state) {
+    return new FilterInputStream(state) {
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        DirectoryRewrite.requireUninterrupted();
+        return super.read(into, offset, length);
+      }
+    };
   }
 }

@@ -144,6 +144,46 @@ class DirectoryRewriteTest {
     assertThat(names(target)).contains("new").doesNotContain("old", "half", "UNFINISHED");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"new", "empty", "renamed", "volume"})
+  void an_interrupted_thread_removes_what_it_has_written(String way) throws IOException {
+    boolean replaces = way.equals("renamed") || way.equals("volume");
+    if (replaces) {
+      writeWith(target, "old");
+    } else if (way.equals("empty")) {
+      Files.createFile(Files.createDirectory(target).resolve("lock"));
+    }
+    List<Path> before = tree();
+    DirectoryRewrite.Writing interrupted =
+        into ->
+            DirectoryRewrite.write(
+                into,
+                "shop",
+                NodeId.of("a"),
+                () -> 1,
+                (data, log) -> Thread.currentThread().interrupt());
+    try {
+      assertThatThrownBy(
+              () -> {
+                if (replaces) {
+                  new DirectoryRewrite(target, way.equals("volume")).replace(interrupted);
+                } else {
+                  interrupted.write(target);
+                }
+              })
+          .hasMessageContaining("nothing was changed");
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
+    assertThat(tree()).isEqualTo(before);
+  }
+
+  private List<Path> tree() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.sorted().toList();
+    }
+  }
+
   private static void writeWith(Path into, String name) throws IOException {
     DirectoryRewrite.write(
         into, "shop", NodeId.of("a"), () -> 1, (data, log) -> Files.createFile(into.resolve(name)));

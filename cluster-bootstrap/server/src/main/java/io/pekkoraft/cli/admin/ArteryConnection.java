@@ -223,11 +223,21 @@ public final class ArteryConnection implements AutoCloseable {
     if (found.groups().all().isEmpty()) {
       throw notFound("the process at " + hostAndPort + " is not a member of any group");
     }
-    return await(
-        BackupDriver.write(system, found.process(), order, progress).toCompletableFuture(),
-        why ->
-            RequestFailedException.refused(
-                "NotWritten", "no set was written to " + order.directory() + ": " + why));
+    CompletableFuture<BackupDriver.Written> written =
+        BackupDriver.write(system, found.process(), order, progress).toCompletableFuture();
+    try {
+      return await(
+          written,
+          why ->
+              RequestFailedException.refused(
+                  "NotWritten", "no set was written to " + order.directory() + ": " + why));
+    } finally {
+      if (!written.isDone()) {
+        // This thread was interrupted. The termination fails the backup, which deletes its set.
+        system.terminate();
+        written.handle((set, failure) -> true).join();
+      }
+    }
   }
 
   /**

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import io.pekkoraft.cli.admin.HttpAccess;
 import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.command.SignalGuard;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -135,8 +136,13 @@ public final class ClusterFile {
             ? old.replaceAll(Matcher.quoteReplacement(list))
             : text + "\npekko-raft.node {\n" + list + "}\n"; // overrides any earlier list
     Path fresh = file.resolveSibling(NAME + ".new"); // readers must not see a partial file
-    Files.writeString(fresh, changed);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    SignalGuard.writing(
+        () ->
+            Files.move(
+                Files.writeString(fresh, changed),
+                file,
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING));
   }
 
   private static String list(List<Entry> entries) {

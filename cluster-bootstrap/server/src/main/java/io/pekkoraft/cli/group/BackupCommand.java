@@ -7,6 +7,7 @@ import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.SignalGuard;
 import io.pekkoraft.cluster.backup.BackupDriver;
 import io.pekkoraft.cluster.backup.BackupProgress;
 import io.pekkoraft.cluster.backup.BackupSet;
@@ -84,7 +85,7 @@ public final class BackupCommand extends GroupCommand {
       throw new IllegalArgumentException("--keep must be 1 or more");
     }
     if (!member.isEmpty()) {
-      return fetchSet(console);
+      return SignalGuard.writing(() -> fetchSet(console));
     }
     return super.run(console);
   }
@@ -116,9 +117,11 @@ public final class BackupCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) throws IOException {
-    if (Files.isDirectory(file)) {
-      return saveSet(console, group);
-    }
+    return SignalGuard.writing(
+        () -> Files.isDirectory(file) ? saveSet(console, group) : saveFile(console, group));
+  }
+
+  private int saveFile(Console console, Group group) {
     if (Files.exists(file)) {
       throw new IllegalArgumentException(file + " exists already");
     }
@@ -216,6 +219,9 @@ public final class BackupCommand extends GroupCommand {
                     "backup from %s: %d MiB received".formatted(node.name(), received.get() >> 20),
                 () -> node.admin().backup(into, stale, received)));
       } catch (RequestFailedException failed) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw failed;
+        }
         outcome = failed.outcome();
         reasons.add("at " + node.name() + ", " + failed.detail());
       } catch (IOException failed) {

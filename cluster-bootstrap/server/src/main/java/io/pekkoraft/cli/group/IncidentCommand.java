@@ -9,6 +9,7 @@ import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.SignalGuard;
 import io.pekkoraft.log.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,7 +83,7 @@ public final class IncidentCommand extends GroupCommand {
         Path file =
             Files.createDirectories(directory)
                 .resolve(NodeId.of(answer.node().id()).value() + ".record");
-        records.add(Files.writeString(file, answer.value().get()));
+        records.add(SignalGuard.writing(() -> Files.writeString(file, answer.value().get())));
       } else {
         failures.put(answer.node().name(), answer.failure().orElseThrow());
       }
@@ -112,9 +113,8 @@ public final class IncidentCommand extends GroupCommand {
     List<String> names = records.stream().map(Path::toString).toList();
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(said, true, UTF_8);
-    int code =
-        tool.run(
-            out, out, Stream.concat(Stream.of(picture), names.stream()).toArray(String[]::new));
+    String[] arguments = Stream.concat(Stream.of(picture), names.stream()).toArray(String[]::new);
+    int code = SignalGuard.writing(() -> tool.run(out, out, arguments));
     List<String> report = said.toString(UTF_8).strip().lines().toList();
     console.result(Map.of("picture", picture, "records", names, "report", report), report);
     return code == 0 ? DONE : NOT_DONE;

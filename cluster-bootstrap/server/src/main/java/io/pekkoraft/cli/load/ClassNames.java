@@ -1,5 +1,6 @@
 package io.pekkoraft.cli.load;
 
+import io.pekkoraft.cli.command.SignalGuard;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileSystems;
@@ -37,7 +38,7 @@ final class ClassNames {
               .sorted()
               .toList();
     }
-    Files.write(file, names);
+    SignalGuard.writing(() -> Files.write(file, names));
     return names.size();
   }
 }

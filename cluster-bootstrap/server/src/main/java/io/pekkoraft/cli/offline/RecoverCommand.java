@@ -2,6 +2,7 @@ package io.pekkoraft.cli.offline;
 
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.SignalGuard;
 import io.pekkoraft.cluster.LostMajority;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,11 +88,15 @@ public final class RecoverCommand extends RebuildCommand {
       }
       console.progress("writing the new data directory");
       SecureRandom random = new SecureRandom();
-      if (target == null) {
-        lost.recoverInPlace(random::nextLong);
-      } else {
-        lost.recoverInto(target, random::nextLong);
-      }
+      SignalGuard.writing(
+          () -> {
+            if (target == null) {
+              lost.recoverInPlace(random::nextLong);
+            } else {
+              lost.recoverInto(target, random::nextLong);
+            }
+            return lost;
+          });
       console.say("");
       console.note(OLD_HOLDERS);
       console.note("If the state is in a database, give each joining member an empty store.");

@@ -1,0 +1,106 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.Counter;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.Systems;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sends SIGTERM to commands that are halfway through their work. */
+@Tag("slow")
+class InterruptedCommandIT {
+  private static final int TERMINATED = 143;
+
+  @TempDir Path backups;
+  @TempDir Path data;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"monday.backup", "."})
+  void a_backup_of_the_server_leaves_no_file(String target) {
+    try (MockNodes nodes = new MockNodes("a")) {
+      nodes.on("GET /backup", MockNodes.STALL);
+      try (RunningProgram backup =
+          Tool.start(
+              RaftCommand.class, "backup", backups.resolve(target), "--node", nodes.address("a"))) {
+        Waiting.until("a file is being written", this::hasUnfinishedFile, backup::output);
+        backup.terminate();
+        assertThat(backup.awaitEnd()).isEqualTo(TERMINATED);
+        assertThat(backups).as(backup.output()).isEmptyDirectory();
+      }
+    }
+  }
+
+  private boolean hasUnfinishedFile() throws IOException {
+    try (Stream<Path> files = Files.walk(backups)) {
+      return files.anyMatch(file -> file.toString().endsWith(".part"));
+    }
+  }
+
+  /** With {@code --stale}, a group that does not answer would keep its previous backup. */
+  @Test
+  void a_backup_of_an_application_leaves_no_set() {
+    CompletableFuture<Boolean> hasStarted = new CompletableFuture<>();
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayGoOn = new CompletableFuture<>();
+    Counter slow =
+        new Counter() {
+          @Override
+          public void writeSnapshot(OutputStream out) throws IOException {
+            if (hasStarted.isDone()) {
+              begun.complete(true);
+              mayGoOn.join();
+            }
+            super.writeSnapshot(out);
+          }
+        };
+    try (Systems systems = new Systems(data, "a")) {
+      PekkoRaft raft = PekkoRaft.get(systems.start("a", ""));
+      Systems.count(raft.start("fetched-first", new Counter()), "one");
+      Systems.count(raft.start("slow", slow), "one");
+      hasStarted.complete(true);
+      String member = "127.0.0.1:" + systems.port("a");
+      try (RunningProgram backup =
+          Tool.start(RaftCommand.class, "backup", backups, "--member", member, "--stale")) {
+        Waiting.until(
+            "the second group writes its snapshot",
+            () -> begun.isDone() || !backup.isAlive(),
+            backup::output);
+        assertThat(begun).as(backup.output()).isDone();
+        assertThat(backups).isNotEmptyDirectory();
+        backup.terminate();
+        assertThat(backup.awaitEnd()).isEqualTo(TERMINATED);
+        assertThat(backups).as(backup.output()).isEmptyDirectory();
+      } finally {
+        mayGoOn.complete(true);
+      }
+    }
+  }
+
+  @Test
+  void a_server_that_is_still_starting_stops_as_requested() throws IOException {
+    try (Systems ports = new Systems(data, "a", "http")) {
+      String settings =
+          "pekko-raft.node { id = a, data-dir = \"%s\", http.port = %d }\n%s"
+              .formatted(ports.data("a"), ports.port("http"), ports.members("a"));
+      Path file = Files.writeString(data.resolve("node.conf"), settings);
+      try (RunningProgram server = Tool.start(RaftCommand.class, "server", "--config", file)) {
+        server.awaitOutput("starts on Java");
+        server.terminate();
+        assertThat(server.awaitEnd()).as(server.output()).isZero();
+      }
+    }
+  }
+}
