@@ -1,8 +1,10 @@
 package io.pekkoraft.callback;
 
 import com.typesafe.config.Config;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
@@ -13,6 +15,11 @@ import org.apache.pekko.dispatch.MonitorableThreadFactory;
  * Pekko's own pools queue tasks instead. {@link CallbackQueue} limits the number of threads.
  */
 public final class GrowingPoolConfigurator extends ExecutorServiceConfigurator {
+  /**
+   * The time after which an idle thread ends. It is short, because Pekko can miss the shutdown of a
+   * pool that runs callbacks during the termination, and the threads would keep the JVM alive.
+   */
+  private static final long IDLE_SECONDS = 1;
 
   /** Called by Pekko, for a dispatcher's {@code executor}. */
   public GrowingPoolConfigurator(Config config, DispatcherPrerequisites prerequisites) {
@@ -25,6 +32,8 @@ public final class GrowingPoolConfigurator extends ExecutorServiceConfigurator {
         threads instanceof MonitorableThreadFactory pekkos
             ? pekkos.withName(pekkos.name() + "-" + id)
             : threads;
-    return () -> Executors.newCachedThreadPool(named);
+    return () ->
+        new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named);
   }
 }

@@ -233,7 +233,7 @@ final class SessionLease {
           .scheduler()
           .scheduleOnce(
               after,
-              what,
+              Deadlines.alsoAtShutdown(what), // so that a termination notifies the holders
               system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
     } catch (IllegalStateException schedulerIsShutDown) {
       end();

@@ -37,6 +37,13 @@ public final class Deadlines {
   private Deadlines() {}
 
   /**
+   * Returns a task that, once scheduled, also runs if the scheduler shuts down before it is due.
+   */
+  public static Runnable alsoAtShutdown(Runnable task) {
+    return new RunOnClose(task);
+  }
+
+  /**
    * Completes {@code future} with a fallback value if it is still incomplete after the delay.
    *
    * @param otherwise supplies the fallback value; may be called on any thread

@@ -14,6 +14,7 @@ import io.pekkoraft.transport.tls.Tls;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -139,7 +140,11 @@ public final class Sockets implements Connections {
 
   @Override
   public void execute(Runnable task) {
-    loop.execute(task);
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException terminated) {
+      // The loop has closed all sockets. A message is lost, as it is on any closed connection.
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.pekkoraft.transport;
 import com.typesafe.config.Config;
 import io.netty.channel.Channel;
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.time.Termination;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport.Recipient;
 import io.pekkoraft.transport.Transport.SenderResolver;
@@ -13,6 +14,8 @@ import io.pekkoraft.transport.dns.HostResolver;
 import io.pekkoraft.transport.loop.Loop;
 import io.pekkoraft.transport.tls.CertificateExpiry;
 import io.pekkoraft.transport.tls.Tls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
@@ -179,7 +182,9 @@ final class TransportExtension implements Transport, Extension {
     ListenAddress before = addressFile.here();
     ListenSettings listening =
         ListenSettings.of(config.getConfig("lane"), own.getHost().orElseThrow(), arteryBindHost());
+    Termination.release(system, addressFile::close);
     ServerSocketChannel bound = listening.bind(before);
+    Termination.release(system, () -> close(bound));
     ListenAddress place =
         new ListenAddress(
             listening.host(),
@@ -189,21 +194,28 @@ final class TransportExtension implements Transport, Extension {
 
     long patience = settings.patienceNanos();
     Loop loop = Loop.of(Adapter.toClassic(system).eventStream());
+    Termination.release(system, loop::release);
     Tls tls = engines == null ? null : new Tls(engines, blocking, settings.handshakeNanos());
     Sockets sockets =
         new Sockets(loop.thread(), blocking, HostResolver.ofThisMachine(patience), tls, patience);
     TcpTransport tcp = open(sockets, settings, place, addressFile);
     Channel server = sockets.listen(bound, tcp::accept);
     // Close before termination is reported, so that a restarted system can bind the same port.
-    Adapter.toClassic(system)
-        .registerOnTermination(
-            () -> {
-              sockets.execute(tcp::close);
-              boolean unused = server.close().awaitUninterruptibly(patience, TimeUnit.NANOSECONDS);
-              loop.release();
-              addressFile.close();
-            });
+    Termination.release(
+        system,
+        () -> {
+          sockets.execute(tcp::close);
+          boolean unused = server.close().awaitUninterruptibly(patience, TimeUnit.NANOSECONDS);
+        });
     return tcp;
+  }
+
+  private static void close(ServerSocketChannel bound) {
+    try {
+      bound.close();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   private TcpTransport open(

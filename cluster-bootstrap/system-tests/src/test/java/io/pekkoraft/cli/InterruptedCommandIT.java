@@ -71,7 +71,7 @@ class InterruptedCommandIT {
       Systems.count(raft.start("fetched-first", new Counter()), "one");
       Systems.count(raft.start("slow", slow), "one");
       hasStarted.complete(true);
-      String member = "127.0.0.1:" + systems.port("a");
+      String member = Systems.NAME + "@127.0.0.1:" + systems.port("a");
       try (RunningProgram backup =
           Tool.start(RaftCommand.class, "backup", backups, "--member", member, "--stale")) {
         Waiting.until(

@@ -100,7 +100,7 @@ public final class WalHandle {
    */
   synchronized WalStore replaceDamaged(Runnable setAside) {
     reopenIfDamaged();
-    if (opened.failure() instanceof WalDamagedException) {
+    if (!isClosed && opened.failure() instanceof WalDamagedException) {
       setAside.run();
       openAgain();
     }
@@ -115,7 +115,7 @@ public final class WalHandle {
     return () -> watchers.remove(watcher);
   }
 
-  /** Closes the store, and stops automatic reopening. */
+  /** Closes the store, which is then never opened again. */
   synchronized void close() {
     isClosed = true;
     closeStore();
@@ -141,13 +141,13 @@ public final class WalHandle {
   }
 
   private synchronized void repeat(Opened attempt) {
-    if (!isClosed && opened.equals(attempt)) {
+    if (opened.equals(attempt)) {
       openAgain();
     }
   }
 
   private synchronized void reopenForWatchers() {
-    if (!isClosed && !watchers.isEmpty()) {
+    if (!watchers.isEmpty()) {
       reopenIfDamaged();
     }
   }
@@ -161,6 +161,9 @@ public final class WalHandle {
   }
 
   private void openAgain() {
+    if (isClosed) {
+      return; // nothing would close the new store
+    }
     closeStore();
     opened = opening.open();
     awaitDamage();

@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.remote;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.message.Bytes;
+import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -250,25 +250,13 @@ public final class RemoteAdmin implements Extension {
     long number = lastNumber.incrementAndGet();
     CompletableFuture<RemoteAnswer> answer = new CompletableFuture<>();
     waiting.put(number, new Waiting(process, answer));
-    Cancellable timer =
-        system
-            .scheduler()
-            .scheduleOnce(
-                timeout,
-                () ->
-                    answer.completeExceptionally(
-                        new TimeoutException(process + " has not answered in time")),
-                system.executionContext());
     try {
       send(process, number, false, AdminCodec.of(question));
     } catch (IllegalArgumentException unfit) { // the address or the request is invalid
       answer.completeExceptionally(unfit);
     }
-    return answer.whenComplete(
-        (answered, failure) -> {
-          waiting.remove(number);
-          timer.cancel();
-        });
+    return Deadlines.fail(system, answer, timeout, process + " has not answered in time")
+        .whenComplete((answered, failure) -> waiting.remove(number));
   }
 
   /**

@@ -23,6 +23,7 @@ import io.pekkoraft.journal.placement.PlacementAgent;
 import io.pekkoraft.journal.placement.PlacementMachine;
 import io.pekkoraft.journal.placement.TableClient;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.time.Termination;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.Collection;
@@ -244,8 +245,8 @@ public final class JournalGroup implements SystemService {
     JournalClients present = clients;
     if (present == null) {
       present = separateClients();
+      Termination.release(here.system(), present::close);
       outlived.watch(present);
-      here.system().classicSystem().registerOnTermination(present::close);
       readiness.watch(present, ClientScheduler.of(here.system()));
       clients = present;
     }

@@ -6,6 +6,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.server.health.HealthSurvey.Answer;
+import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -101,7 +102,11 @@ public final class Surveyor {
       asked.add(CompletableFuture.completedFuture(first));
     }
     Executor later =
-        task -> system.scheduler().scheduleOnce(STALLED_AFTER, task, system.executionContext());
+        task -> {
+          var unused =
+              Deadlines.complete(system, new CompletableFuture<>(), STALLED_AFTER, () -> true)
+                  .thenRun(task);
+        };
     return gather(asked).thenCompose(answers -> conclude(first, answers, later));
   }
 
