@@ -16,7 +16,7 @@ import java.io.IOException;
  * @param index the last entry that the state includes
  * @param hash chain hash of that entry
  */
-record StatePosition(GroupIdentity group, long index, long hash, ProtocolState own) {
+public record StatePosition(GroupIdentity group, long index, long hash, ProtocolState own) {
   private static final int VERSION = 1;
 
   /** Returns the position of an empty store. */
@@ -40,7 +40,7 @@ record StatePosition(GroupIdentity group, long index, long hash, ProtocolState o
   /**
    * @throws IOException if the bytes are not a valid position
    */
-  static StatePosition read(byte[] bytes) throws IOException {
+  public static StatePosition read(byte[] bytes) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
     int version = in.readInt();
     if (version != VERSION) {

@@ -8,10 +8,12 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.StatePosition;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.snapshot.SnapshotFileInspection;
 import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import io.pekkoraft.state.NodeState;
+import io.pekkoraft.state.RaftLog;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -98,7 +100,7 @@ public final class LostGroup {
     for (Survivor survivor : survivors) {
       if (survivor.hasStoreOf(parts)) {
         try {
-          possible.add(of(parts, survivor.owner()));
+          possible.add(of(parts, survivor.owner()).requireLogOfStore(survivors));
         } catch (OperatorException unusable) {
           // Try the other stores. If none works, the fallback below throws the exception again.
         }
@@ -106,7 +108,29 @@ public final class LostGroup {
     }
     return possible.stream()
         .reduce((one, next) -> next.best.last().compareTo(one.best.last()) > 0 ? next : one)
-        .orElseGet(() -> of(parts, survivors.get(0).owner()));
+        .orElseGet(() -> of(parts, survivors.get(0).owner()).requireLogOfStore(survivors));
+  }
+
+  /**
+   * Rejects a store whose last commit is not in the log, because the recovered member could not
+   * apply commands to it. A member gets such a store if it cannot write its log after it has
+   * received a snapshot.
+   */
+  private LostGroup requireLogOfStore(List<Survivor> survivors) {
+    if (!best.needsStore()) {
+      return this;
+    }
+    Path holder = holderOfStore(survivors).path();
+    StatePosition stored = SurvivingStore.position(holder, best).orElse(null);
+    RaftLog log = best.state().log();
+    if (stored != null
+        && (stored.index() > log.lastIndex()
+            || (log.reaches(stored.index()) && log.hashAt(stored.index()) != stored.hash()))) {
+      throw OperatorException.refused(
+          "the group '%s' cannot be recovered from %s: its store has applied entry %d, which its log lacks (the log ends at %d). Keep this directory, and name another member's directory too, or restore a backup"
+              .formatted(name(), holder, stored.index(), log.lastIndex()));
+    }
+    return this;
   }
 
   /**
@@ -273,18 +297,20 @@ public final class LostGroup {
   /** Copies the store on which the recovered log depends, if that store is in a data directory. */
   public void keepStore(List<Survivor> survivors, GroupDirectory directory) throws IOException {
     if (best.needsStore()) {
-      // A merged log belongs to no survivor, so the store's owner is found as the survivor whose
-      // snapshot files the log uses.
-      Survivor holder =
-          survivors.stream()
-              .filter(
-                  one ->
-                      one.parts().stream()
-                          .anyMatch(part -> part.snapshots().equals(best.snapshots())))
-              .findFirst()
-              .orElseThrow();
-      SurvivingStore.copy(holder.path(), best, directory);
+      SurvivingStore.copy(holderOfStore(survivors).path(), best, directory);
     }
+  }
+
+  /**
+   * A merged log belongs to no survivor, so the store's owner is found as the survivor whose
+   * snapshot files the log uses.
+   */
+  private Survivor holderOfStore(List<Survivor> survivors) {
+    return survivors.stream()
+        .filter(
+            one -> one.parts().stream().anyMatch(part -> part.snapshots().equals(best.snapshots())))
+        .findFirst()
+        .orElseThrow();
   }
 
   private void keepSnapshot(GroupDirectory directory) throws IOException {

@@ -3,6 +3,7 @@ package io.pekkoraft.journal.entities;
 import static io.pekkoraft.journal.entities.SimulatedEntities.INCLUDE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.EpochRoute;
@@ -66,6 +67,8 @@ class EntitiesOnRocksDbTest {
 
       systems.kill("a");
       systems.kill("b");
+      Path behind = directory.resolve("behind");
+      copyTree(systems.data("a"), behind);
       a = systems.start("a", PATIENT);
       ActorSystem<?> b = systems.start("b", PATIENT);
       assertEntities(a, "stored committed logged");
@@ -76,9 +79,16 @@ class EntitiesOnRocksDbTest {
       Files.move(systems.data("b").resolve("group-journal/store"), directory.resolve("damaged"));
       assertEntities(systems.start("b", PATIENT), "stored committed logged");
 
+      await(member(a).snapshot(LIMIT));
       systems.kill("a");
       systems.kill("b");
       PrintStream warnings = System.err;
+      Files.move(behind.resolve("group-journal/store"), directory.resolve("earlier"));
+      copyTree(
+          systems.data("a").resolve("group-journal/store"), behind.resolve("group-journal/store"));
+      assertThatThrownBy(() -> LostMajority.of(List.of(behind), warnings))
+          .hasMessageContainingAll("which its log lacks", "Keep this directory");
+
       try (LostMajority lost = LostMajority.of(List.of(systems.data("a")), warnings)) {
         lost.recoverInPlace(new Random(1)::nextLong);
       }
@@ -161,6 +171,14 @@ class EntitiesOnRocksDbTest {
     }
     await(member(system).snapshot(LIMIT));
     await(diary.append("logged"));
+  }
+
+  private static void copyTree(Path from, Path to) throws IOException {
+    try (Stream<Path> all = Files.walk(from)) {
+      for (Path file : all.sorted().toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
   }
 
   /** Copies a store, and returns a hard link to the oldest table file in the copy. */
