@@ -6,13 +6,16 @@ import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.MachineAdapter;
 import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.machine.SystemMachine;
 import io.pekkoraft.machine.VaryingResults;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * Adapts the application's state machine to {@link MachineAdapter}, through which committed entries
  * are applied.
  */
-record ApplicationMachine(StateMachine stateMachine, int version, SnapshotPace pace)
+record ApplicationMachine(
+    StateMachine stateMachine, int version, SnapshotPace pace, GroupIdentity group, WriteGate gate)
     implements MachineAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachineActor.class);
 
@@ -53,9 +57,21 @@ record ApplicationMachine(StateMachine stateMachine, int version, SnapshotPace p
 
   @Override
   public byte[] apply(CommandContext context, LogEntry command) {
+    if (!gate.isOpen() && isOfApplication(command)) {
+      try {
+        gate.pass(group, command.term());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e.getMessage(), e);
+      }
+    }
     return Objects.requireNonNull(
         stateMachine.apply(context, command.payload()),
         () -> stateMachine.getClass().getName() + ".apply returned null, not even an empty array");
+  }
+
+  private boolean isOfApplication(LogEntry command) {
+    return !(stateMachine instanceof SystemMachine system)
+        || system.isOfApplication(command.payload());
   }
 
   @Override

@@ -312,7 +312,7 @@ public final class RaftNode {
     Applier applier =
         settings.witness()
             ? StateMachineActor.witness(settings.group())
-            : StateMachineActor.applier(settings.stateMachine(), files, pace, settings.group());
+            : StateMachineActor.applier(settings, files, pace);
     AtomicInteger unfinished = new AtomicInteger();
     var stateMachine =
         context.spawn(
@@ -372,6 +372,7 @@ public final class RaftNode {
             new StateMachinePort(
                     settings.group().group() + "/" + settings.self(),
                     applier,
+                    settings.gate(),
                     stateMachine,
                     unfinished,
                     self,

@@ -29,6 +29,7 @@ import java.nio.file.Path;
  * @param witness true if this member keeps neither commands nor a state; the state machine is not
  *     used then
  * @param followsDeleted true if an earlier group with this name was deleted from the data directory
+ * @param gate is passed before the member applies a command of the application
  */
 public record RaftNodeSettings(
     GroupIdentity group,
@@ -43,7 +44,8 @@ public record RaftNodeSettings(
     String snapshotPlugin,
     int maxRequests,
     boolean witness,
-    boolean followsDeleted) {
+    boolean followsDeleted,
+    WriteGate gate) {
 
   /** Restricts the autopilot settings to those that the group's policy allows. */
   public RaftNodeSettings {
@@ -76,7 +78,8 @@ public record RaftNodeSettings(
         snapshotPlugin,
         maxRequests,
         members.isWitness(self),
-        false);
+        false,
+        WriteGate.OPEN);
   }
 
   GroupPolicy policy() {

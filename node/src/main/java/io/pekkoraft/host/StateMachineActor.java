@@ -228,12 +228,13 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
                     }));
   }
 
-  static Applier applier(
-      StateMachine stateMachine, SnapshotFiles files, SnapshotPace pace, GroupIdentity group) {
+  static Applier applier(RaftNodeSettings settings, SnapshotFiles files, SnapshotPace pace) {
+    StateMachine machine = settings.stateMachine();
     return new Applier(
-        new ApplicationMachine(stateMachine, stateMachine.newestVersion(), pace),
+        new ApplicationMachine(
+            machine, machine.newestVersion(), pace, settings.group(), settings.gate()),
         new Files(files, pace),
-        group);
+        settings.group());
   }
 
   /** Creates the applier of a witness, which has no state. */

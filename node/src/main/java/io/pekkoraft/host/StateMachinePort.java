@@ -35,6 +35,7 @@ final class StateMachinePort {
 
   private final String member;
   private final Applier applier;
+  private final WriteGate gate;
   private final ActorRef<StateMachineActor.Command> actor;
 
   /** The number of tasks that the actor has not finished yet. The actor decrements this counter. */
@@ -54,6 +55,7 @@ final class StateMachinePort {
   StateMachinePort(
       String member,
       Applier applier,
+      WriteGate gate,
       ActorRef<StateMachineActor.Command> actor,
       AtomicInteger unfinished,
       ActorRef<NodeCommand> node,
@@ -61,6 +63,7 @@ final class StateMachinePort {
       boolean quick) {
     this.member = member;
     this.applier = applier;
+    this.gate = gate;
     this.actor = actor;
     this.unfinished = unfinished;
     this.node = node;
@@ -146,10 +149,15 @@ final class StateMachinePort {
 
   /**
    * Returns whether the task may run on the member's thread. The log's first entry always goes to
-   * the actor, because applying it also serializes the initial state, which may be slow.
+   * the actor, because applying it also serializes the initial state, which may be slow. A {@link
+   * WriteGate} may block too.
    */
   private boolean runsDirectly(StateMachineActor.Command command) {
-    return quick && command.isSmall() && unfinished.get() == 0 && applier.appliedIndex() > 0;
+    return quick
+        && gate.isOpen()
+        && command.isSmall()
+        && unfinished.get() == 0
+        && applier.appliedIndex() > 0;
   }
 
   private void perform(StateMachineActor.Command command) {

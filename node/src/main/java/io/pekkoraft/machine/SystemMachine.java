@@ -9,6 +9,14 @@ public interface SystemMachine extends StateMachine {
   GroupPolicy policy();
 
   /**
+   * Returns whether the command changes the application's data. That is not so for what the library
+   * writes by itself, such as leases and the placement of partitions.
+   */
+  default boolean isOfApplication(byte[] command) {
+    return false;
+  }
+
+  /**
    * Returns the newest version that a leader may activate now, provided that all members support
    * it. Thread-safe.
    */

@@ -95,8 +95,8 @@ public final class BackedUpGroups {
 
   /**
    * Writes the data directory for the process that will be the only member of the restored groups.
-   * The directory becomes usable only when it is complete. At its first start, the process refuses
-   * to take part if it finds that the groups still run elsewhere.
+   * The directory becomes usable only when it is complete. Until its first confirmed write, the
+   * process refuses to take part if it finds a node with writes that the backups lack.
    *
    * @param node the {@code pekko-raft.node.id} of that process
    * @param cluster the {@code pekko-raft.node.cluster} of that process, or an empty string to keep
@@ -212,7 +212,7 @@ public final class BackedUpGroups {
         random,
         (data, log) -> {
           RestoredGroups.write(backups.groups().values(), data, log, replaced, time, List.of());
-          new RestoreMark(data).set();
+          RestoreMark.set(data);
         });
   }
 }

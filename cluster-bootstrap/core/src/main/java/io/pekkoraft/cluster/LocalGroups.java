@@ -42,7 +42,7 @@ public final class LocalGroups {
 
   private final @Nullable DiskSpace diskSpace;
   private final @Nullable GroupDeletions deletions;
-  private final CompletableFuture<Optional<String>> restoreRefusal;
+  private CompletableFuture<Optional<String>> restoreRefusal;
   private final Map<String, LocalMember> members = new ConcurrentHashMap<>();
   private final Set<String> beingDeleted = new HashSet<>();
 
@@ -62,6 +62,14 @@ public final class LocalGroups {
     this.deletions = data == null ? null : new GroupDeletions(here, data);
     this.restoreRefusal =
         check == null ? CompletableFuture.completedFuture(Optional.empty()) : check.refusal();
+    if (check != null) {
+      var unused = check.gaveWay().thenAccept(this::giveWay);
+    }
+  }
+
+  private synchronized void giveWay(String reason) {
+    restoreRefusal = CompletableFuture.completedFuture(Optional.of(reason));
+    members.values().forEach(member -> member.giveWay(reason));
   }
 
   /** Null in a client. */

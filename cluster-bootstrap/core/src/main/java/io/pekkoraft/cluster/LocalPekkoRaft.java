@@ -28,12 +28,14 @@ import io.pekkoraft.cluster.directory.ClientDirectory;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.Ownership;
+import io.pekkoraft.cluster.directory.RestoreMark;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.host.Host;
+import io.pekkoraft.host.WriteGate;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NameRules;
@@ -104,6 +106,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
         data == null ? null : new AwaitedGroups(data.groups(), system.settings().config());
     AddressBook book = new AddressBook(address.known(configuration, data));
     AtomicReference<@Nullable ActorRef<AddressActor.Command>> addresses = new AtomicReference<>();
+    RestoreMark mark = data == null ? null : RestoreMark.open(data);
     here =
         new ProcessContext(
             system,
@@ -113,8 +116,10 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             book,
             joins(system),
             members -> admit(addresses.get(), members),
-            () -> isEnding);
-    restoreCheck = data == null ? null : RestoreCheck.begin(here, data);
+            () -> isEnding,
+            mark == null ? WriteGate.OPEN : mark,
+            this::mayTell);
+    restoreCheck = data == null || mark == null ? null : RestoreCheck.begin(here, data, mark);
     groups = new LocalGroups(here, data, restoreCheck);
     forming = new GroupForming(here, groups);
     coordination = new CoordinationGroup(here, groups);
@@ -131,6 +136,10 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
               discoverySettings(system, configuration, address.text(), book),
               new AddressListener(data)));
     }
+  }
+
+  private boolean mayTell(String process) {
+    return restoreCheck == null || restoreCheck.mayTell(process);
   }
 
   private static boolean joins(ActorSystem<?> system) {

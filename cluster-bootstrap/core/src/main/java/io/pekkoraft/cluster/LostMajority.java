@@ -331,7 +331,7 @@ public final class LostMajority implements AutoCloseable {
         (data, log) -> {
           recovered.write(data, log);
           copyApplicationData(data.path(), log);
-          new RestoreMark(data).set();
+          RestoreMark.set(data);
         });
   }
 

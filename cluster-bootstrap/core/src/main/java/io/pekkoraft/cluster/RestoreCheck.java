@@ -4,48 +4,39 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.RestoreMark;
-import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.member.ProcessContext;
-import io.pekkoraft.cluster.remote.RemoteAdmin;
-import io.pekkoraft.cluster.remote.RemoteAnswer;
-import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.GroupIdentity;
-import io.pekkoraft.log.NodeId;
+import io.pekkoraft.transport.PortProbe;
 import io.pekkoraft.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a restored or recovered node from replacing groups that still work. Such a node has a later
- * epoch, and members and clients abandon their own epoch as soon as they hear of a later one. So
- * before the node starts any member, it asks the other processes for their status. The question
- * does not reveal the node's new epoch.
+ * Applies the rule for a restored or recovered node: <b>before its first confirmed write, the node
+ * gives way to any node that answers with writes that it lacks. After that write, it never gives
+ * way.</b> A write is a command of the application in any of the node's groups. What the library
+ * writes by itself does not count. A node that joins ends this time too, because that node can
+ * confirm writes and make the new epoch known. The {@link RestoreMark} keeps the outcome through
+ * restarts.
  *
- * <p>If the other nodes do not answer, this node starts its members anyway, because those nodes may
- * be lost. But they may also be silent because this node has a wrong certificate or address. So the
- * {@link RestoreMark} stays in the data directory, and each later start asks again until another
- * node has joined. The wait for answers is counted in rounds of questions, so that a stall of this
- * process does not shorten it.
+ * <p>The node has a later epoch, and members abandon their own epoch as soon as they hear of a
+ * later one. So as long as the node gives way, it keeps asking the other processes with a {@link
+ * RivalSurvey}, and tells its epoch only to those that have answered without such writes.
  *
- * <p>A process that is still starting its members cannot say yet whether their groups work. The
- * check waits longer for it, and then treats it like a silent process.
+ * <p>At each start, the members wait for the answers. Silent nodes may be lost, so they get only
+ * some seconds. A node that is starting its members, or accepts connections but has not answered,
+ * gets a minute. Waits are counted in rounds of questions, so that a stall of this process does not
+ * shorten them.
  */
 final class RestoreCheck {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
@@ -58,55 +49,65 @@ final class RestoreCheck {
   private static final int FEWEST_ROUNDS = 6;
 
   /**
-   * The number of rounds to wait for nodes that do not answer. This wait is shorter than the
-   * default request timeout, so the application's first requests do not time out during it.
+   * The number of rounds to wait for nodes that are gone. This wait is shorter than the default
+   * request timeout, so the application's first requests do not time out during it.
    */
   private static final int MOST_ROUNDS = 14;
 
   /**
-   * The number of additional rounds to wait for processes that are starting, and for Pekko
-   * Discovery or Cluster to find any process.
+   * The number of additional rounds to wait for processes that are there but cannot tell yet, and
+   * for Pekko Discovery or Cluster to find any process.
    */
   private static final int MOST_EXTRA_ROUNDS = 120;
 
-  /**
-   * The maximum number of groups to ask one process about, because it may have thousands. Finding
-   * one working group is enough to refuse the start.
-   */
-  private static final int MOST_GROUPS = 100;
+  /** The interval at which the port of a silent process is tried. */
+  private static final int ROUNDS_PER_PROBE = 4;
+
+  /** What is known of another process. */
+  private static final class Other {
+    /** The round of the newest question that was answered or has timed out. */
+    int round;
+
+    boolean hasAnswered;
+    boolean answers;
+    boolean acceptsConnections;
+    boolean isProbed;
+
+    /** How many answers in a row have said that the process is starting. */
+    int startingRounds;
+
+    boolean isGone() {
+      return round > 0 && !answers && !isAwaited();
+    }
+
+    boolean isAwaited() {
+      return hasAnswered ? startingRounds > 0 : acceptsConnections;
+    }
+  }
 
   private final ProcessContext here;
   private final LocalNode owner;
   private final RestoreMark mark;
-  private final AtomicBoolean isMarked = new AtomicBoolean(true);
-  private final Map<String, Identity> restored = new HashMap<>();
+  private final RivalSurvey survey;
   private final CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
+  private final CompletableFuture<String> gaveWay = new CompletableFuture<>();
 
-  private final Set<String> answered = new HashSet<>();
-  private final Set<String> starting = new HashSet<>();
-  private final Map<GroupIdentity, Set<NodeId>> running = new HashMap<>();
-  private Optional<String> finding = Optional.empty();
+  private final Map<String, Other> others = new TreeMap<>();
+
+  private boolean hasFoundRival;
   private boolean hasFoundProcesses;
-  private int extraRoundsLeft = MOST_EXTRA_ROUNDS;
+  private int extraRounds;
+  private volatile boolean isJoined;
 
   private RestoreCheck(ProcessContext here, DataDirectory data, RestoreMark mark) {
     this.here = here;
     this.owner = data.owner();
     this.mark = mark;
-    data.groups().forEach(group -> restored.put(group, data.identity(group)));
+    this.survey = new RivalSurvey(here.system(), data, mark.groups());
   }
 
-  /**
-   * Begins the check if the directory needs it. Blocks.
-   *
-   * @return the check, or null if the directory needs none
-   * @throws OperatorException if an earlier start was refused
-   */
-  static @Nullable RestoreCheck begin(ProcessContext here, DataDirectory data) {
-    RestoreMark mark = new RestoreMark(data);
-    if (!mark.isSet()) {
-      return null;
-    }
+  /** Begins the check. Blocks. */
+  static RestoreCheck begin(ProcessContext here, DataDirectory data, RestoreMark mark) {
     LOG.info(
         "this node was restored or recovered, and asks whether its groups still run elsewhere");
     RestoreCheck check = new RestoreCheck(here, data, mark);
@@ -122,19 +123,50 @@ final class RestoreCheck {
     return refusal;
   }
 
+  /** Returns a future with the reason why the members that have started must stop. */
+  CompletableFuture<String> gaveWay() {
+    return gaveWay;
+  }
+
+  /** Returns whether the process may learn the epochs of this node. Never blocks. */
+  boolean mayTell(String process) {
+    return isOver() || process.equals(here.address()) || isHarmless(process);
+  }
+
+  private synchronized boolean isHarmless(String process) {
+    Other other = others.computeIfAbsent(process, unknown -> new Other());
+    return !hasFoundRival
+        && other.answers
+        && (other.startingRounds == 0 || other.startingRounds > MOST_EXTRA_ROUNDS);
+  }
+
+  private boolean isOver() {
+    return mark.isOpen() || isJoined;
+  }
+
   synchronized void onProcessesFound() {
     hasFoundProcesses = true;
   }
 
   /**
-   * Removes the {@link RestoreMark} if another node has joined. A configuration from an earlier
-   * epoch, which does not list this node's new incarnation, is ignored.
+   * Ends the check if another node has joined. A configuration from an earlier epoch, which does
+   * not list this node's new incarnation, is ignored.
    */
   void onMembers(Configuration members) {
-    if (members.has(owner.id(), owner.incarnation())
+    if (!isOver()
+        && members.has(owner.id(), owner.incarnation())
         && members.members().stream().anyMatch(it -> it.hasJoined() && !it.id().equals(owner.id()))
         && !here.isEnding().getAsBoolean()) {
-      here.mayBlock().execute(() -> store(false));
+      isJoined = true;
+      here.mayBlock().execute(this::removeMark);
+    }
+  }
+
+  private void removeMark() {
+    try {
+      mark.remove();
+    } catch (IOException failed) {
+      LOG.warn("the file {} stays for now: {}", RestoreMark.NAME, failed.toString());
     }
   }
 
@@ -144,165 +176,129 @@ final class RestoreCheck {
   }
 
   private void run(int round) {
-    if (here.isEnding().getAsBoolean()) {
+    if (here.isEnding().getAsBoolean() || isOver() || hasFoundRival()) {
       return;
     }
-    Set<String> others = new TreeSet<>(here.book().addresses().values());
-    others.addAll(Transport.of(here.system()).connected());
-    others.remove(here.address());
-    boolean haveAllAnswered = haveAllAnswered(others);
-    boolean isExtra = takeExtraRound();
-    Optional<String> found = finding();
-    if (found.isEmpty() && (isExtra || round < (haveAllAnswered ? FEWEST_ROUNDS : MOST_ROUNDS))) {
-      others.forEach(this::survey);
-      schedule(isExtra ? round : round + 1);
-      return;
+    Map<String, Other> asked = processes();
+    if (!refusal.isDone() && hasWaited(round)) {
+      refusal.complete(Optional.empty());
     }
-    if (found.isPresent() || haveAllAnswered) {
-      store(found.isPresent());
-    } else {
-      warnIfStarting();
-    }
-    refusal.complete(found.map(mark::refusal));
+    asked.forEach((process, other) -> ask(process, other, round));
+    schedule(round + 1);
   }
 
-  private synchronized void warnIfStarting() {
-    if (!starting.isEmpty()) {
+  private void giveWay(String finding) {
+    String reason = isOver() ? null : mark.refuse(finding).orElse(null);
+    if (reason != null && !refusal.complete(Optional.of(reason))) {
+      gaveWay.complete(reason);
+    }
+  }
+
+  private synchronized boolean hasFoundRival() {
+    return hasFoundRival;
+  }
+
+  /** Returns the processes to ask in this round. */
+  private synchronized Map<String, Other> processes() {
+    Set<String> present = new TreeSet<>(here.book().addresses().values());
+    present.addAll(Transport.of(here.system()).connected());
+    present.remove(here.address());
+    present.forEach(process -> others.computeIfAbsent(process, unknown -> new Other()));
+    others.entrySet().removeIf(it -> !present.contains(it.getKey()) && it.getValue().isGone());
+    return new TreeMap<>(others);
+  }
+
+  private synchronized boolean hasWaited(int round) {
+    List<String> awaited =
+        others.entrySet().stream()
+            .filter(it -> it.getValue().isAwaited())
+            .map(Map.Entry::getKey)
+            .toList();
+    boolean knowsListed = here.book().addresses().keySet().containsAll(here.list().ids());
+    if ((!awaited.isEmpty() || !(hasFoundProcesses || knowsListed))
+        && extraRounds < MOST_EXTRA_ROUNDS) {
+      extraRounds++;
+      return false;
+    }
+    boolean haveAllAnswered =
+        knowsListed
+            && awaited.isEmpty()
+            && others.values().stream().allMatch(other -> other.hasAnswered);
+    if (hasFoundRival || round - extraRounds < (haveAllAnswered ? FEWEST_ROUNDS : MOST_ROUNDS)) {
+      return false;
+    }
+    if (!awaited.isEmpty()) {
       LOG.warn(
-          "this node was restored or recovered, and no longer waits for {}, which hold data of its"
-              + " groups but have not finished starting them. Its groups now replace theirs. If"
-              + " that is a mistake, stop all nodes and keep their data directories",
-          new TreeSet<>(starting));
+          "this node was restored or recovered, and no longer waits for {}, which have not said"
+              + " which writes they have. Its groups now replace theirs. If that is a mistake, stop"
+              + " all nodes and keep their data directories",
+          awaited);
     }
+    return true;
   }
 
-  private synchronized boolean haveAllAnswered(Set<String> others) {
-    return answered.containsAll(others) && starting.isEmpty() && knowsListedNodes();
-  }
-
-  private synchronized boolean takeExtraRound() {
-    boolean waitsForLookup = !hasFoundProcesses && !knowsListedNodes();
-    return (waitsForLookup || !starting.isEmpty()) && extraRoundsLeft-- > 0;
-  }
-
-  private boolean knowsListedNodes() {
-    return here.book().addresses().keySet().containsAll(here.list().ids());
-  }
-
-  private synchronized Optional<String> finding() {
-    return finding;
-  }
-
-  private void survey(String process) {
+  private void ask(String process, Other other, int round) {
     var unused =
-        ask(process, new RemoteQuestion.Groups())
-            .thenCompose(groups -> surveyGroups(process, ((RemoteAnswer.Groups) groups).all()));
+        survey
+            .ask(process, round, this::onRival)
+            .whenComplete((isStarting, silent) -> onAnswer(process, other, round, isStarting));
+    if (round % ROUNDS_PER_PROBE == 0 && beginProbe(process, other)) {
+      var unusedToo =
+          PortProbe.accepts(here.system(), process)
+              .thenAccept(accepts -> onProbed(process, other, accepts));
+    }
   }
 
-  private CompletionStage<Void> surveyGroups(String process, List<String> groups) {
-    List<RaftStatus> statuses = new CopyOnWriteArrayList<>();
-    Consumer<RemoteAnswer> onAnswer =
-        answer -> {
-          RaftStatus status = ((RemoteAnswer.Status) answer).status();
-          onStatus(status);
-          statuses.add(status);
-        };
-    return CompletableFuture.allOf(
-            groups.stream()
-                .filter(restored::containsKey)
-                .limit(MOST_GROUPS)
-                .map(group -> ask(process, new RemoteQuestion.Status(group)).thenAccept(onAnswer))
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(all -> isStarting(process, groups, statuses))
-        .thenAccept(isStarting -> onAnswered(process, isStarting));
+  /** Only the ports of nodes are tried, because a connected client need not answer questions. */
+  private synchronized boolean beginProbe(String process, Other other) {
+    boolean begins =
+        !refusal.isDone()
+            && !other.hasAnswered
+            && !other.isProbed
+            && here.book().addresses().containsValue(process);
+    other.isProbed |= begins;
+    return begins;
+  }
+
+  private synchronized void onProbed(String process, Other other, boolean accepts) {
+    if (accepts && !other.acceptsConnections && !other.hasAnswered) {
+      LOG.info("waiting up to a minute for {}, which accepts connections but is silent", process);
+    }
+    other.isProbed = false;
+    other.acceptsConnections = accepts;
   }
 
   /**
-   * Finds out whether a process has data of a restored group, but does not run its member yet. A
-   * client and a node with an empty disk run no member either, so the statuses are not enough.
+   * @param isStarting null if the process has not answered
    */
-  private CompletionStage<Boolean> isStarting(
-      String process, List<String> groups, List<RaftStatus> statuses) {
-    Set<String> notRunning = new HashSet<>(restored.keySet());
-    groups.forEach(notRunning::remove);
-    for (RaftStatus status : statuses) {
-      if (status.role() == RaftStatus.Role.RECOVERING) {
-        if (status.group().incarnation() != 0) {
-          return CompletableFuture.completedFuture(true); // The member is reading its log.
-        }
-        notRunning.add(status.group().group());
-      }
-    }
-    if (notRunning.isEmpty()) {
-      return CompletableFuture.completedFuture(false);
-    }
-    return ask(process, new RemoteQuestion.Inventory())
-        .thenApply(
-            answer ->
-                answer instanceof RemoteAnswer.Inventory stored
-                    && Stream.concat(
-                            stored.idle().stream(),
-                            stored.replicas().stream().map(replica -> replica.group().group()))
-                        .anyMatch(notRunning::contains));
-  }
-
-  private CompletionStage<RemoteAnswer> ask(String process, RemoteQuestion question) {
-    return RemoteAdmin.of(here.system()).ask(process, question, ROUND.multipliedBy(MOST_ROUNDS));
-  }
-
-  private synchronized void onAnswered(String process, boolean isStarting) {
-    answered.add(process);
-    if (!isStarting) {
-      starting.remove(process);
-    } else if (starting.add(process)) {
-      LOG.info("waiting up to a minute for {}, which is starting members of these groups", process);
-    }
-  }
-
-  private synchronized void onStatus(RaftStatus status) {
-    if (!isOfRival(status)) {
+  private synchronized void onAnswer(
+      String process, Other other, int round, @Nullable Boolean isStarting) {
+    if (round < other.round) {
       return;
     }
-    Set<NodeId> nodes = running.computeIfAbsent(status.group(), first -> new TreeSet<>());
-    nodes.add(status.node());
-    // A running majority that has no leader also counts, because it is about to elect one.
-    if (status.leader() != null || status.configuration().isMajority(nodes::contains)) {
-      finding =
-          Optional.of(
-              "the group '%s' is still running on the nodes %s"
-                  .formatted(status.group().group(), nodes));
+    other.round = round;
+    other.answers = isStarting != null;
+    if (isStarting != null) {
+      other.hasAnswered = true;
+      other.startingRounds = isStarting ? other.startingRounds + 1 : 0;
+      if (other.startingRounds == 1) {
+        LOG.info(
+            "waiting up to a minute for {}, which is starting members of these groups", process);
+      }
     }
   }
 
   /**
-   * Returns whether the member with this status holds data of a rival group: a different group with
-   * the same cluster name and group name as a restored one. A node that has lost its disk does not
-   * count, although it has a voter's id. Neither does a member of the restored group itself. That
-   * group can already be running if an older release has used this directory without removing the
-   * {@link RestoreMark}.
+   * Two restored nodes that already lead must not both give way. The later one does, unless it has
+   * confirmed a write. In that case it stops the earlier one, like any member of an old epoch.
    */
-  private boolean isOfRival(RaftStatus status) {
-    Identity own = restored.get(status.group().group());
-    return own != null
-        && own.cluster().equals(status.group().cluster())
-        && status.lastIndex() > 0
-        && status.role() != RaftStatus.Role.FAILED
-        && !status.configuration().has(own.node(), own.incarnation());
-  }
-
-  private void store(boolean isRefused) {
-    try {
-      if (isRefused) {
-        mark.refuse();
-      } else if (isMarked.getAndSet(false)) {
-        mark.remove();
-      }
-    } catch (IOException failed) {
-      LOG.warn(
-          "the file {} cannot be changed, so the next start asks again: {}",
-          isRefused ? RestoreMark.REFUSED : RestoreMark.NAME,
-          failed.toString());
+  private synchronized void onRival(RaftStatus status) {
+    if (!hasFoundRival && !(refusal.isDone() && survey.isOfLaterEpoch(status))) {
+      hasFoundRival = true;
+      String finding =
+          "the group '%s' is still running on the node '%s', which may have writes that this node lacks"
+              .formatted(status.group().group(), status.node());
+      here.mayBlock().execute(() -> giveWay(finding));
     }
   }
 }

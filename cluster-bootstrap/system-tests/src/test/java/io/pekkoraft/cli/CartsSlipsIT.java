@@ -73,7 +73,7 @@ class CartsSlipsIT {
     assertThat(done("restore backups --into c --id c")).contains("Stop all other nodes");
 
     start("c");
-    machines.process("c").awaitOutput("is still running on the nodes");
+    machines.process("c").awaitOutput("is still running on the node");
     load.requireConfirmedWrites();
 
     machines.kill("c");
@@ -100,7 +100,7 @@ class CartsSlipsIT {
     assertThat(refused("recover c")).contains("no majority is lost");
 
     start("c");
-    machines.process("c").awaitOutput("is still running on the nodes");
+    machines.process("c").awaitOutput("is still running on the node");
     load.requireConfirmedWrites();
 
     loseDisk("c");

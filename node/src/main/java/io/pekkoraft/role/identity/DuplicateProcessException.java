@@ -14,7 +14,7 @@ public final class DuplicateProcessException extends RuntimeException {
         "another process is '"
             + member
             + "', and uses this data directory or a copy of it. The group knew that process first,"
-            + " so this one has stopped for good. Rename or delete the data directory of this"
+            + " so this one has stopped for good. Rename the data directory of this"
             + " process, so that it does not start again. To move a member, first stop it and"
             + " rename its old directory");
   }

@@ -256,7 +256,7 @@ public final class DuplicateProcesses {
   }
 
   private static final String WHAT_TO_DO =
-      "Stop the one that should not run, and delete its data directory or rename it, so that it"
+      "Stop the one that should not run, and rename its data directory, so that it"
           + " does not start again. To move a member, do this before you start the copy";
 
   /**

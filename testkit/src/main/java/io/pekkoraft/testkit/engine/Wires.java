@@ -31,6 +31,11 @@ public final class Wires implements Connections {
 
     /** Returns whether the link to the given machine is cut. */
     boolean isCut(Host to);
+
+    /** Returns whether a running process also listens on this port, as Artery does. */
+    default boolean hasOtherListener(int port) {
+      return false;
+    }
   }
 
   /** The process that owns the connections, from its start to its end. */
@@ -101,6 +106,10 @@ public final class Wires implements Connections {
       return;
     }
     Wires there = host.wires();
+    if (there != null && host.hasOtherListener(to)) {
+      near.hear(Connection.Listener::opened);
+      return;
+    }
     Function<Connection, Connection.Listener> takes = there == null ? null : there.acceptor;
     if (there == null || takes == null || there.port != to) {
       near.hear(Connection.Listener::refused);

@@ -110,6 +110,11 @@ public final class Machine {
     }
 
     @Override
+    public boolean hasOtherListener(int port) {
+      return port == PORT;
+    }
+
+    @Override
     public boolean isCut(Wires.Host to) {
       return world.network().isCut(Machine.this, ((Connected) to).machine());
     }

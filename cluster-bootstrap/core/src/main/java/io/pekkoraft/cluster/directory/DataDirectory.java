@@ -168,6 +168,11 @@ public final class DataDirectory implements AutoCloseable {
     return files;
   }
 
+  /** Opens and locks the directory of the write-ahead log. Blocks. */
+  Storage openJournal() throws IOException {
+    return provider.open(path.resolve(StoreDirectories.JOURNAL));
+  }
+
   /** Returns the node to which the directory belongs. */
   public LocalNode owner() {
     return owner;

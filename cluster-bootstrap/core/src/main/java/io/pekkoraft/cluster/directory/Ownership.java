@@ -141,8 +141,9 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
                 + directory
                 + " "
                 + has(lost)
-                + ". Put the file back, or remove this member and let it join with an empty data"
-                + " directory. If no majority is left without this member, run bin/raft recover.");
+                + ". Put the file back, or remove this member, rename the directory, and let it"
+                + " join with an empty data directory. If no majority is left without this member,"
+                + " run bin/raft recover.");
       }
       LOG.warn(
           "the data directory {} {}: this node comes back to its groups as a new member",
@@ -206,8 +207,8 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
           throw DataDirectory.refuse(
               directory,
               has(IDENTITY)
-                  + ", and no log in it identifies its owner. Put the file back, or empty the"
-                  + " directory: this node then comes back as a new member");
+                  + ", and no log in it identifies its owner. Put the file back, or rename the"
+                  + " directory and keep it: this node then comes back as a new member");
         }
       } else if (!owners.contains(new LogOwner(claim.cluster(), claim.node().value()))) {
         requireNames(owners.get(0).cluster(), owners.get(0).node());

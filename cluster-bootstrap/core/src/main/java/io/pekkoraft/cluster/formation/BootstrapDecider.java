@@ -146,9 +146,10 @@ public final class BootstrapDecider {
           exists
               + "'"
               + self.node()
-              + "' is not a member of it, and a second group of this name cannot be formed. To"
-              + " have this process join it, set pekko-raft.node.join = true (PEKKO_RAFT_JOIN)"
-              + " and give it an empty data directory; otherwise use another group name.");
+              + "' is not a member of it, and a second group of this name cannot be formed. To have"
+              + " this process join it, set pekko-raft.node.join = true (PEKKO_RAFT_JOIN) and give"
+              + " it an empty data directory, but keep the present one; otherwise use another group"
+              + " name.");
     }
     if (admitted.incarnation() == self.incarnation()) {
       return new Refuse(

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -107,6 +108,7 @@ public final class Formation {
    *     the process's other groups
    * @param autopilot decides whether a joining node becomes a voter
    * @param former the removed members that this process knows of
+   * @param mayTell whether messages may be sent to the process at an address now
    */
   public record Settings(
       Identity identity,
@@ -121,7 +123,8 @@ public final class Formation {
       boolean hasNamedFounders,
       boolean takesTurns,
       AutopilotSettings autopilot,
-      FormerMembers former) {}
+      FormerMembers former,
+      Predicate<String> mayTell) {}
 
   private final CompletableFuture<ActorRef<Command>> actor = new CompletableFuture<>();
 

@@ -59,7 +59,9 @@ final class FormationSender {
   }
 
   void tell(String address, FormationMessage message) {
-    Transport.of(system).recipient(address, actorName(settings.identity().group())).tell(message);
+    if (settings.mayTell().test(address)) {
+      Transport.of(system).recipient(address, actorName(settings.identity().group())).tell(message);
+    }
   }
 
   /** Sends this node's {@link Statement} to all other founders. */

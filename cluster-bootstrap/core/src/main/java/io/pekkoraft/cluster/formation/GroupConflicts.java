@@ -58,10 +58,12 @@ final class GroupConflicts {
       listener.replaced(
           "the group '%s' was recovered without this member, from survivors or a backup, according to"
                   .formatted(own.group().group())
-              + " '%s': %s. Stop this process,".formatted(teller.node(), succession(own, told))
-              + " rename its data directory, and let it join with an empty one"
-              + " (pekko-raft.node.join = true, PEKKO_RAFT_JOIN). If this member's group was also"
-              + " recovered and you want to keep it, stop the other group instead, and restart this"
+              + " '%s': %s. Keep this member's data directory, since it may be the only copy of"
+                  .formatted(teller.node(), succession(own, told))
+              + " writes that the other group lacks. To go on with the other group, stop this"
+              + " process, rename its data directory, and let it join with an empty one"
+              + " (pekko-raft.node.join = true, PEKKO_RAFT_JOIN). To go on with this member's"
+              + " group, stop the other group and keep its data directories too, and restart this"
               + " process");
     }
     return true;

@@ -263,6 +263,12 @@ public final class LocalMember extends MemberRequests {
     formation.takeNoPart(reason);
   }
 
+  /** Makes this member fail, even if it is running. */
+  public void giveWay(String reason) {
+    formation.takeNoPart(reason);
+    lifecycle.endRunAndFail(reason);
+  }
+
   @Override
   public Runnable subscribe(Consumer<? super GroupEvent> listener) {
     return listeners.add(listener);

@@ -231,7 +231,8 @@ final class LocalMembership {
         participation instanceof Participation.Forms,
         policy.takesTurns(),
         autopilot(),
-        former);
+        former,
+        here.mayTell());
   }
 
   RaftNodeSettings runSettings(Proposal proposal, boolean mayFound, StateMachine stateMachine) {
@@ -253,6 +254,7 @@ final class LocalMembership {
         configuration.snapshotPlugin(),
         configuration.maxRequests(),
         here.isWitness(identity().node()),
-        directory.followsDeleted());
+        directory.followsDeleted(),
+        here.writeGate());
   }
 }

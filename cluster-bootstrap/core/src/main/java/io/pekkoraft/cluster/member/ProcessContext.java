@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.member;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.formation.MemberList;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
+import io.pekkoraft.host.WriteGate;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -22,6 +24,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * @param joins true if the process joins existing groups, and forms none automatically
  * @param admitted receives the configuration of each group that runs here
  * @param isEnding whether the actor system has begun to shut down
+ * @param writeGate is passed before a member applies a command of the application
+ * @param mayTell whether the process at an address may learn the epochs of this process's groups
  */
 public record ProcessContext(
     ActorSystem<?> system,
@@ -31,7 +35,9 @@ public record ProcessContext(
     AddressBook book,
     boolean joins,
     Consumer<Configuration> admitted,
-    BooleanSupplier isEnding) {
+    BooleanSupplier isEnding,
+    WriteGate writeGate,
+    Predicate<String> mayTell) {
 
   /**
    * Returns the context for one member. The founders of its group may differ from the process's
@@ -57,7 +63,9 @@ public record ProcessContext(
         book,
         participation instanceof Participation.Joins,
         admitted,
-        isEnding);
+        isEnding,
+        writeGate,
+        mayTell);
   }
 
   /** Returns the executor for file operations and calls to a state machine. */

@@ -28,7 +28,8 @@ final class Rejoin {
 
   static final String REMOVE_AND_JOIN =
       " If another process runs under this name, stop this one. Otherwise put back what is missing,"
-          + " or remove this member and let it join with an empty data directory.";
+          + " or remove this member, rename its directory, and let it join with an empty data"
+          + " directory.";
 
   private static final String RECOVER_OR_RESTORE =
       " No other member votes, so keep this data directory. Put back what is missing, or stop this"

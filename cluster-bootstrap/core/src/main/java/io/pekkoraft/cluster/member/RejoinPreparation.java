@@ -41,7 +41,7 @@ final class RejoinPreparation {
     if (!setAside.isEmpty()) {
       LOG.warn(
           "{}: the old member's data is set aside in {}: {}. Delete it when the member votes"
-              + " again",
+              + " again and you have checked that the group has the writes that you need",
           group,
           data.path(),
           setAside);

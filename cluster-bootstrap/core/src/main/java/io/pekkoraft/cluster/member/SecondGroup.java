@@ -95,7 +95,7 @@ final class SecondGroup {
   static String whyItWaits(RaftStatus own, NodeId teller, GroupIdentity other) {
     return ("this member has stopped serving %s, because '%s' says that it belongs to another group"
             + " of this name, %s. This member returns to that group once a majority of that"
-            + " group has contacted it. If that group was abandoned, stop its members and empty"
+            + " group has contacted it. If that group was abandoned, stop its members and rename"
             + " their data directories, then start this process again")
         .formatted(own.group(), teller, other);
   }
@@ -117,8 +117,8 @@ final class SecondGroup {
     heardNanos = clock.getAsLong();
     warning =
         ("'%s' is a member of another group of this name, %s, which has this node as a member too."
-                + " Stop the members of the group that is not wanted, and let them join with empty"
-                + " data directories")
+             + " Stop the members of the group that is not wanted, rename their data directories,"
+             + " and let them join with empty ones")
             .formatted(teller, other);
     if (isNews) {
       LOG.error("{}", warning);

@@ -150,10 +150,20 @@ final class JournalChanges {
    * entities are exempt too, because an entity must be able to start in order to delete its data.
    */
   private static boolean needsRoom(JournalOperation operation) {
+    return operation.addsData() && isOfApplication(operation);
+  }
+
+  /**
+   * Returns whether the operation changes the application's data. A node stores its clock, the
+   * owners of ids, projection offsets and the state of Cluster Sharding even if nobody uses it.
+   */
+  static boolean isOfApplication(JournalOperation operation) {
     String id = operation.persistenceId();
-    return operation.addsData()
-        && !id.startsWith(JournalLimits.PROJECTION_TYPE + "|")
-        && !id.startsWith("/sharding/");
+    return !(operation instanceof JournalOperation.Report
+        || operation instanceof JournalOperation.Close
+        || operation instanceof JournalOperation.Open
+        || id.startsWith(JournalLimits.PROJECTION_TYPE + "|")
+        || id.startsWith("/sharding/"));
   }
 
   private OperationResult migrate(JournalBatch batch, MigrationOperation operation) {

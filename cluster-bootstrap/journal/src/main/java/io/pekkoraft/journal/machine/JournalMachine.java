@@ -116,6 +116,16 @@ public final class JournalMachine
   }
 
   @Override
+  public boolean isOfApplication(byte[] command) {
+    try {
+      return changes.decode(command).operations().stream()
+          .anyMatch(JournalChanges::isOfApplication);
+    } catch (IllegalArgumentException malformed) {
+      return false;
+    }
+  }
+
+  @Override
   public int newestVersion() {
     return NEWEST_VERSION;
   }

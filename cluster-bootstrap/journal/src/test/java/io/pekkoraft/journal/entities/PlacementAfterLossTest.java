@@ -221,14 +221,15 @@ class PlacementAfterLossTest {
           each("de").stream().map(id -> (LocalMember) journal.member(id, "journal")).toList();
       each("abcf").forEach(journal.cluster::crash);
 
-      journal.cluster.isolate("a"); // otherwise node a would refuse to replace the running group
+      journal.cluster.isolate("a"); // until its first write, a would give way to the running group
       recover(journal, "af", files);
       journal.cluster.elapse(Duration.ofSeconds(8));
+      journal.append("a", "2");
       journal.cluster.heal();
       journal.cluster.elapse(Duration.ofSeconds(15));
       assertThat(old).allMatch(LocalMember::isStopped);
       assertThat(each("de")).flatMap(journal::onDisk).containsExactly("journal", "journal");
-      assertThat(journal.append("a", "2")).containsOnly("12");
+      assertThat(journal.append("a", "3")).containsOnly("123");
     }
   }
 

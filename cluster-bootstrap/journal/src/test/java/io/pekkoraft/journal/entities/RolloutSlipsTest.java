@@ -120,7 +120,7 @@ class RolloutSlipsTest {
 
     cluster.start("c");
     cluster.elapse(SETTLING);
-    assertThat(health("c").reason()).contains("Rename or delete the data directory");
+    assertThat(health("c").reason()).contains("Rename the data directory");
     assertThat(health("c").ready()).isFalse();
 
     cluster.crash("b");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -84,6 +85,128 @@ class SlipsTest {
     assertThat(append("c", "3")).containsOnly("123");
     assertThat(load.problems()).isEmpty();
     assertThat(load.confirmed()).isPositive();
+  }
+
+  /** How far the restored or recovered node has got. */
+  enum Step {
+    STOPPED,
+    ASKS,
+    LEADS,
+    HAS_WRITTEN
+  }
+
+  /**
+   * The members b and c seem lost, but they have the event "3", which a lacks. While a leads, the
+   * library writes to its groups by itself.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "STOPPED, false, false",
+    "STOPPED, true, false",
+    "ASKS, false, true",
+    "ASKS, true, false",
+    "LEADS, false, false",
+    "LEADS, false, true",
+    "LEADS, true, false",
+    "LEADS, true, true",
+    "HAS_WRITTEN, false, false",
+    "HAS_WRITTEN, false, true",
+    "HAS_WRITTEN, true, true"
+  })
+  void old_members_that_return_win_until_the_first_write_even_if_one_of_them_is_restarting(
+      Step step, boolean recovers, boolean restarts) throws IOException {
+    rebuildWhileOthersAreAway(recovers);
+    if (step == Step.ASKS) {
+      cluster.start("a");
+      cluster.elapse(Duration.ofSeconds(2));
+    } else if (step != Step.STOPPED) {
+      start("a");
+      cluster.elapse(Duration.ofSeconds(5));
+    }
+    if (step == Step.HAS_WRITTEN) {
+      append("a", "4");
+    }
+    if (restarts) {
+      cluster.losePower("a");
+    }
+
+    cluster.start("b");
+    if (!cluster.isRunning("a")) {
+      cluster.start("a");
+    }
+    cluster.elapse(LONGER_THAN_CHECK);
+    cluster.start("c");
+
+    if (step == Step.HAS_WRITTEN) {
+      assertThat(append("a", "5")).containsOnly(recovers ? "1245" : "145");
+      assertThat(health("b").reason()).contains("was recovered without", "only copy");
+    } else {
+      assertThat(health("a").reason()).contains("is still running on", "only copy");
+      assertThat(append("b", "5")).containsOnly("1235");
+    }
+  }
+
+  @Test
+  void a_disk_error_at_the_first_write_passes_and_the_write_outlasts_a_power_loss()
+      throws IOException {
+    rebuildWhileOthersAreAway(true);
+    start("a");
+    cluster.machine("a").disk().failDirectorySyncAfter(0);
+    append("a", "4");
+    cluster.losePower("a");
+
+    List.of("b", "c", "a").forEach(cluster::start);
+
+    assertThat(append("a", "5")).containsOnly("1245");
+  }
+
+  @Test
+  void of_two_restored_nodes_that_meet_before_any_write_only_one_gives_way() throws IOException {
+    cluster.names().forEach(cluster::crash);
+    tools.restore("a", backups);
+    cluster.elapse(Duration.ofSeconds(2));
+    tools.restore("b", backups);
+    cluster.cut("a", "b");
+    List.of("a", "b").forEach(this::start);
+
+    cluster.heal();
+    cluster.elapse(LONGER_THAN_CHECK);
+
+    assertThat(health("b").reason()).contains("is still running on");
+    assertThat(append("a", "3")).containsOnly("13");
+  }
+
+  /** Release 0.5.0 kept an empty mark until another node had joined. */
+  @Test
+  void a_node_that_has_written_under_an_older_release_does_not_give_way() throws IOException {
+    rebuildWhileOthersAreAway(true);
+    start("a");
+    append("a", "4");
+    cluster.crash("a");
+    Path data = tools.export("a");
+    Files.write(data.resolve(RestoreMark.NAME), new byte[0]);
+    tools.install("a", data);
+
+    List.of("b", "c", "a").forEach(cluster::start);
+    cluster.elapse(LONGER_THAN_CHECK);
+
+    assertThat(append("a", "5")).containsOnly("1245");
+  }
+
+  @Test
+  void a_restored_node_waits_for_nodes_that_accept_connections_and_answer_late()
+      throws IOException {
+    restore("c");
+    List.of("a", "b").forEach(id -> cluster.machine(id).pause());
+    cluster.start("c");
+    cluster.elapse(Duration.ofSeconds(30));
+    assertThat(health("c").reason()).contains("first asks");
+
+    List.of("a", "b").forEach(id -> cluster.machine(id).resume());
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(health("c").reason()).contains("is still running on");
+    assertThat(append("a", "3")).containsOnly("123");
   }
 
   @Test
@@ -342,6 +465,18 @@ class SlipsTest {
   private void restore(String id) throws IOException {
     cluster.crash(id);
     tools.restore(id, backups);
+  }
+
+  private void rebuildWhileOthersAreAway(boolean recovers) throws IOException {
+    cluster.crash("a");
+    append("b", "3");
+    cluster.elapse(Duration.ofSeconds(1));
+    List.of("b", "c").forEach(cluster::crash);
+    if (recovers) {
+      tools.recoverAll("a");
+    } else {
+      tools.restore("a", backups);
+    }
   }
 
   private void assertIsRefused(String id) {

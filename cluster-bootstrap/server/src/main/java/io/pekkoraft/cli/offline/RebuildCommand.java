@@ -29,7 +29,8 @@ abstract class RebuildCommand extends Subcommand {
 
   static final String OTHERS_JOIN =
       "each with an empty data directory and pekko-raft.node.join = true (for the local cluster:"
-          + " bin/run-node ID --join)";
+          + " bin/run-node ID --join). Rename their old directories and keep them, since they may"
+          + " have the only copy of later writes";
 
   @Option(
       names = "--group",

@@ -85,8 +85,8 @@ public final class RestoreCommand extends RebuildCommand {
     } else if (cluster.isEmpty()) {
       console.note(
           "Writes after the backup will be lost. Stop all other nodes before you start this one. If"
-              + " those nodes still work, you need no backup: start this node with an empty data"
-              + " directory.");
+              + " those nodes still work, you need no backup: rename the restored directory, and"
+              + " start this node with an empty one.");
     }
     console.note(OLD_HOLDERS);
     console.result(

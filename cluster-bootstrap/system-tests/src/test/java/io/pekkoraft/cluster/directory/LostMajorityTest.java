@@ -132,7 +132,7 @@ public class LostMajorityTest {
       assertThat(old.status().reason())
           .contains("'counter' was recovered without this member")
           .contains("according to 'a'", "rename its data directory", "PEKKO_RAFT_JOIN")
-          .contains("also recovered and you want to keep it, stop the other group");
+          .contains("may be the only copy", "stop the other group");
 
       Shop b = Shop.start(systems, "b", more + "pekko-raft.node.join = true\n");
       Systems.awaitVoter(again.counter(), "b");
