@@ -67,7 +67,7 @@ public final class Applier {
   private byte @Nullable [] initialState;
 
   private @Nullable String stopped;
-  private boolean hasReportedDamage;
+  private @Nullable StateLostException reportedDamage;
 
   public Applier(MachineAdapter machine, SnapshotFileAccess files, GroupIdentity group) {
     this.machine = machine;
@@ -262,7 +262,7 @@ public final class Applier {
 
   private NodeCommand restore(OwnStore from, SnapshotDescriptor snapshot) {
     long index = snapshot.index();
-    hasReportedDamage = false;
+    reportedDamage = null;
     try {
       from.setAsideIfDamaged(snapshot, files);
       StatePosition found = resetToLastCommit(from, index, snapshot.chainHash());
@@ -293,7 +293,7 @@ public final class Applier {
       NodeCommand committed = commit(from);
       if (!(committed instanceof NodeCommand.SnapshotTaken)) {
         return committed instanceof NodeCommand.SnapshotNotTaken failed
-            ? failed(index, failed.cause())
+            ? failed(index, from.explain(failed.cause()))
             : committed;
       }
     }
@@ -334,10 +334,11 @@ public final class Applier {
       return failed(appliedIndex, storeError);
     }
     StateLostException lost = stopped == null && store != null ? store.damage() : null;
-    if (lost == null || appliedIndex == 0 || hasReportedDamage) {
+    boolean isReported = reportedDamage != null && !reportedDamage.hasPassed();
+    if (lost == null || appliedIndex == 0 || isReported) {
       return null;
     }
-    hasReportedDamage = true;
+    reportedDamage = lost;
     return new NodeCommand.StateMachineFailed(appliedIndex, new DamageFoundException(lost));
   }
 
@@ -463,7 +464,7 @@ public final class Applier {
       // is damaged, the store counts as damaged too.
       return (e instanceof SnapshotDamagedException || e instanceof UnreadableBlockException)
               && FileList.isList(snapshot.file())
-          ? failed(snapshot.index(), new StateLostException(String.valueOf(e.getMessage())))
+          ? failed(snapshot.index(), new StateLostException(String.valueOf(e.getMessage()), e))
           : new NodeCommand.StorageFailed(e);
     }
   }
@@ -492,8 +493,20 @@ public final class Applier {
       stopped = null;
       return applied(NO_RESULTS);
     } catch (Throwable e) {
-      return failed(index, e);
+      return failed(index, explainRestore(e));
     }
+  }
+
+  /**
+   * A snapshot is verified just before it is restored. So a failed read during the restore is
+   * transient, and the verification of the next attempt decides whether the file has a bad block.
+   */
+  private Throwable explainRestore(Throwable thrown) {
+    if (thrown instanceof UnreadableBlockException
+        || thrown.getCause() instanceof UnreadableBlockException) {
+      return new TransientIoException(String.valueOf(thrown.getMessage()), thrown);
+    }
+    return store == null ? thrown : store.explain(thrown);
   }
 
   private NodeCommand failed(long index, Throwable cause) {

@@ -8,7 +8,14 @@ package io.pekkoraft.machine;
 public final class DamageFoundException extends Exception {
   private static final long serialVersionUID = 1;
 
-  DamageFoundException(StateLostException damage) {
+  private final StateLostException damage;
+
+  public DamageFoundException(StateLostException damage) {
     super(damage.getMessage(), damage);
+    this.damage = damage;
+  }
+
+  public StateLostException damage() {
+    return damage;
   }
 }

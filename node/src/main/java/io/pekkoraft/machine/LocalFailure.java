@@ -5,4 +5,9 @@ package io.pekkoraft.machine;
  * of the command. The other members apply that command successfully, so an operator must not be
  * told to skip it.
  */
-public interface LocalFailure {}
+public interface LocalFailure {
+  /** Returns whether the store may refuse all further work until it is rolled back. */
+  default boolean needsRollback() {
+    return true;
+  }
+}

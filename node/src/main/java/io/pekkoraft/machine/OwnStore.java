@@ -208,7 +208,7 @@ final class OwnStore {
   /** Null unless the store has found that it is damaged. */
   @Nullable StateLostException damage() {
     IOException found = state instanceof ReplaceableStore store ? store.damage() : null;
-    return found == null ? null : new StateLostException(String.valueOf(found.getMessage()));
+    return found == null ? null : new StateLostException(String.valueOf(found.getMessage()), found);
   }
 
   /**
@@ -231,13 +231,14 @@ final class OwnStore {
   void setAsideIfDamaged(SnapshotDescriptor replacement, SnapshotFileAccess files)
       throws IOException {
     finishBackgroundCommit();
-    if (replacement.hasState() && damage() != null) {
+    StateLostException lost = damage();
+    if (replacement.hasState() && lost != null) {
       var file =
           new SnapshotFile(replacement.file(), replacement.length(), replacement.contentHash());
       try {
         files.open(file).close(); // verifies the snapshot, which may share files with the store
       } catch (IOException e) {
-        throw new StateLostException("its store is damaged, and the snapshot cannot be read: " + e);
+        throw lost.with("its store is damaged, and the snapshot cannot be read: " + e);
       }
       ((ReplaceableStore) state).setAside();
     }

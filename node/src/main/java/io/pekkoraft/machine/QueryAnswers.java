@@ -59,12 +59,12 @@ final class QueryAnswers {
   }
 
   /**
-   * Returns whether the exception is a transient error of the store, and remembers it if so. After
-   * such an error, the store may refuse all work until it is rolled back.
+   * Returns whether the exception is a transient error of the store, and remembers it if the store
+   * needs a rollback.
    */
   boolean noteIfTransient(@Nullable Throwable thrown) {
     boolean isTransient = thrown instanceof LocalFailure && TransientIoException.isCauseOf(thrown);
-    if (isTransient) {
+    if (isTransient && thrown instanceof LocalFailure local && local.needsRollback()) {
       storeError.set(thrown);
     }
     return isTransient;

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ReplaceableStore extends DurableState {
 
-  /** Returns the damage found so far, or null. A full disk is not damage. Thread-safe. */
+  /**
+   * Returns the damage found so far, or null. A full disk is not damage. Only {@link PassingDamage}
+   * can end while the store keeps its files. Thread-safe.
+   */
   @Nullable IOException damage();
 
   /**

@@ -16,7 +16,7 @@ public final class FailedReads {
   private static final int ATTEMPTS = 5;
 
   /** A read that can be repeated. */
-  interface Read {
+  public interface Read {
     int run() throws IOException;
   }
 
@@ -28,7 +28,7 @@ public final class FailedReads {
    * @throws TransientIoException if the disk does not accept writes either
    * @throws UnreadableBlockException if the read keeps failing on a disk that works otherwise
    */
-  static int repeat(Read read, Path file, long offset, Duration pause) throws IOException {
+  public static int repeat(Read read, Path file, long offset, Duration pause) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
         return read.run();
@@ -48,7 +48,7 @@ public final class FailedReads {
    * Returns whether the disk accepts writes. This method rewrites and flushes a directory's
    * metadata, so it needs neither a file nor free space.
    */
-  public static boolean diskAcceptsWrites(Path directory) {
+  private static boolean diskAcceptsWrites(Path directory) {
     try {
       Files.setLastModifiedTime(directory, Files.getLastModifiedTime(directory));
       DirectoryStorage.sync(directory);

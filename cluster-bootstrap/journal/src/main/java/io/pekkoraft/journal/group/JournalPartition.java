@@ -29,6 +29,7 @@ import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.ReadWatch;
 import io.pekkoraft.journal.store.RocksStore;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.GroupPolicy;
@@ -336,7 +337,9 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     DataDirectory data = Objects.requireNonNull(groups.data());
     MemberStore store =
         new MemberStore(
-            () -> open(data.store(name())), () -> setAside(data.store(name())), this::stored);
+            reads -> open(data.store(name()), reads),
+            () -> setAside(data.store(name())),
+            this::stored);
     data.beforeReplacing(name(), store::release);
     GroupPolicy policy = isPlaced() ? GroupPolicy.PLACED_PARTITION : GroupPolicy.PARTITION;
     JournalMachine machine =
@@ -402,9 +405,9 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         });
   }
 
-  private OrderedStore open(Path directory) throws IOException {
+  private OrderedStore open(Path directory, ReadWatch reads) throws IOException {
     if (settings.usesRocksDb()) {
-      return RocksStore.open(directory, settings.store());
+      return RocksStore.open(directory, settings.store(), reads);
     }
     return MemoryStore.open(storage(directory));
   }

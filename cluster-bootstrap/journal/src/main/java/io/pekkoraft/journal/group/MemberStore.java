@@ -3,6 +3,7 @@ package io.pekkoraft.journal.group;
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.journal.store.OrderedStore;
+import io.pekkoraft.journal.store.ReadWatch;
 import io.pekkoraft.journal.store.StoreDamagedException;
 import io.pekkoraft.journal.store.StoreView;
 import io.pekkoraft.persistence.file.StateFile;
@@ -28,7 +29,7 @@ final class MemberStore implements OrderedStore {
 
   /** Opens the store in the group's directory, or creates it there. */
   interface Opener {
-    OrderedStore open() throws IOException;
+    OrderedStore open(ReadWatch reads) throws IOException;
   }
 
   /** Sets the files of the closed store aside. */
@@ -39,6 +40,7 @@ final class MemberStore implements OrderedStore {
   private final Opener opener;
   private final Mover mover;
   private final IntConsumer onBytesStored;
+  private final ReadWatch reads = new ReadWatch();
   private volatile @Nullable IOException damageAtOpen;
   private volatile @Nullable OrderedStore store;
   private boolean isClosed;
@@ -55,7 +57,7 @@ final class MemberStore implements OrderedStore {
     }
     OrderedStore present = store;
     if (present == null) {
-      present = opener.open();
+      present = opener.open(reads);
       store = present;
     }
     return present;
@@ -77,6 +79,7 @@ final class MemberStore implements OrderedStore {
     OrderedStore present = store;
     store = null;
     damageAtOpen = null;
+    reads.forget();
     if (present != null) {
       present.close();
     }
@@ -101,7 +104,10 @@ final class MemberStore implements OrderedStore {
   @Override
   public @Nullable IOException damage() {
     OrderedStore present = store;
-    return damageAtOpen != null || present == null ? damageAtOpen : present.damage();
+    if (damageAtOpen != null) {
+      return damageAtOpen;
+    }
+    return present == null ? reads.damage() : present.damage();
   }
 
   @Override
@@ -124,7 +130,12 @@ final class MemberStore implements OrderedStore {
 
   @Override
   public void restoreFiles(List<StateFile> files) throws IOException {
-    open().restoreFiles(files);
+    try {
+      open().restoreFiles(files);
+    } catch (StoreDamagedException e) {
+      damageAtOpen = e;
+      throw e;
+    }
   }
 
   @Override

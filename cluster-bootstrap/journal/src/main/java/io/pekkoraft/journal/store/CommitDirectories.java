@@ -3,7 +3,6 @@ package io.pekkoraft.journal.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.persistence.file.DirectoryStorage;
-import io.pekkoraft.persistence.file.FailedReads;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -42,10 +41,12 @@ final class CommitDirectories {
 
   private final Path root;
   private final Flush disk;
+  private final ReadWatch reads;
 
-  CommitDirectories(Path root, Flush disk) {
+  CommitDirectories(Path root, Flush disk, ReadWatch reads) {
     this.root = root;
     this.disk = disk;
+    this.reads = reads;
   }
 
   /**
@@ -215,9 +216,7 @@ final class CommitDirectories {
     } catch (FileSystemException notOpened) {
       throw notOpened;
     } catch (IOException e) {
-      throw FailedReads.diskAcceptsWrites(root)
-          ? StoreErrors.damaged(root, root.relativize(file) + " cannot be read", e)
-          : StoreErrors.failed(root, e);
+      throw reads.failed(root, file, e);
     }
   }
 

@@ -123,7 +123,9 @@ public interface OrderedStore extends StoreView {
    */
   CompletionStage<Void> verify();
 
-  /** Returns the corruption detected so far, or null. Thread-safe. */
+  /**
+   * Returns the corruption detected so far, or a file that stays unreadable, or null. Thread-safe.
+   */
   default @Nullable IOException damage() {
     return null;
   }

@@ -1,7 +1,6 @@
 package io.pekkoraft.journal.store;
 
 import io.pekkoraft.journal.store.StoreView.Visitor;
-import io.pekkoraft.persistence.file.FailedReads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -40,12 +41,15 @@ final class RocksDatabase implements AutoCloseable {
   /**
    * Recognizes a failed disk read by its error message, because RocksDB has no status code for it.
    * These words come from RocksDB and not from the operating system, so they do not depend on the
-   * locale.
+   * locale. The group is the name of the file.
    */
-  private static final Pattern FAILED_READ = Pattern.compile("While (pread|reading file)");
+  private static final Pattern FAILED_READ =
+      Pattern.compile("While (?:pread|reading file).*?/([\\w.-]+): ");
 
   private final RocksDB rocks;
+  private final Path directory;
   private final Path store;
+  private final ReadWatch reads;
   private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
@@ -60,26 +64,32 @@ final class RocksDatabase implements AutoCloseable {
   private volatile boolean rewriting;
   private long bytesSinceCheckpoint;
 
-  private RocksDatabase(RocksDB rocks, Path store, long memtableBytes) {
+  private RocksDatabase(
+      RocksDB rocks, Path directory, Path store, ReadWatch reads, long memtableBytes) {
     this.safeBytes = memtableBytes / 2;
     this.rocks = rocks;
+    this.directory = directory;
     this.store = store;
+    this.reads = reads;
   }
 
   /** Opens or creates the database in {@code directory}. Error messages name {@code store}. */
-  static RocksDatabase open(RocksOptions options, Path directory, Path store) throws IOException {
+  static RocksDatabase open(RocksOptions options, Path directory, Path store, ReadWatch reads)
+      throws IOException {
     try {
       return new RocksDatabase(
           RocksDB.open(options.get(), directory.toString()),
+          directory,
           store,
+          reads,
           options.get().writeBufferSize());
     } catch (RocksDBException e) {
-      throw explain(e, store);
+      throw explain(e, directory, store, reads);
     }
   }
 
   byte @Nullable [] get(byte[] key) {
-    return callOrNull(() -> rocks.get(key));
+    return read(() -> rocks.get(key));
   }
 
   void write(PendingWrites writes) {
@@ -267,10 +277,15 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   private <T> T call(NativeCall<T> call) {
-    return Objects.requireNonNull(callOrNull(call));
+    return Objects.requireNonNull(callOrNull(call, StoreException::new));
   }
 
-  private <T> @Nullable T callOrNull(NativeCall<T> call) {
+  private <T> @Nullable T read(NativeCall<T> call) {
+    return callOrNull(call, StoreException::ofRead);
+  }
+
+  private <T> @Nullable T callOrNull(
+      NativeCall<T> call, Function<IOException, StoreException> failure) {
     lock.readLock().lock();
     try {
       if (closed) {
@@ -281,7 +296,7 @@ final class RocksDatabase implements AutoCloseable {
       if (closed) {
         throw StoreErrors.closed(store);
       }
-      throw new StoreException(noteFailure(e));
+      throw failure.apply(noteFailure(e));
     } finally {
       lock.readLock().unlock();
     }
@@ -289,7 +304,7 @@ final class RocksDatabase implements AutoCloseable {
 
   /** Converts a failure to a descriptive exception, and records it if it indicates corruption. */
   IOException noteFailure(RocksDBException e) {
-    IOException failure = explain(e, store);
+    IOException failure = explain(e, directory, store, reads);
     if (failure instanceof StoreDamagedException) {
       damage = failure;
     }
@@ -308,11 +323,15 @@ final class RocksDatabase implements AutoCloseable {
         });
   }
 
-  private static IOException explain(RocksDBException e, Path store) {
+  private static IOException explain(
+      RocksDBException e, Path directory, Path store, ReadWatch reads) {
+    Matcher failedRead = FAILED_READ.matcher(String.valueOf(e.getMessage()));
+    if (failedRead.find()) {
+      // A checkpoint's tables are links to those of this database, and have the same names.
+      return reads.failed(store, directory.resolve(failedRead.group(1)), e);
+    }
     Status status = e.getStatus();
-    if ((status != null && status.getCode() == Status.Code.Corruption)
-        || (FAILED_READ.matcher(String.valueOf(e.getMessage())).find()
-            && FailedReads.diskAcceptsWrites(store))) {
+    if (status != null && status.getCode() == Status.Code.Corruption) {
       return StoreErrors.damaged(store, String.valueOf(e.getMessage()), e);
     }
     return status != null && status.getSubCode() == Status.SubCode.NoSpace
@@ -329,7 +348,7 @@ final class RocksDatabase implements AutoCloseable {
     try (cursor) {
       Map.Entry<byte[], byte[]> entry;
       do {
-        entry = callOrNull(cursor.scan::next);
+        entry = read(cursor.scan::next);
       } while (entry != null && visitor.visit(entry.getKey(), entry.getValue()));
       return !cursor.scan.gaveUp();
     }
@@ -380,7 +399,7 @@ final class RocksDatabase implements AutoCloseable {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-      return callOrNull(whileOpen(() -> rocks.get(options, key)));
+      return read(whileOpen(() -> rocks.get(options, key)));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.TransientIoException;
+import io.pekkoraft.persistence.file.UnreadableBlockException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,6 +72,7 @@ public final class RocksStore implements OrderedStore {
   private final Storage lock;
   private final CommitDirectories commits;
   private final RocksOptions options;
+  private final ReadWatch reads;
   private final PendingWrites pending = new PendingWrites();
   private final BackgroundRuns purges = new BackgroundRuns("pekko-raft-journal-purge");
   private final BackgroundRuns checks = new BackgroundRuns("pekko-raft-journal-check");
@@ -97,26 +99,40 @@ public final class RocksStore implements OrderedStore {
 
   private boolean closed;
 
-  private RocksStore(Path directory, Storage lock, CommitDirectories commits, RocksOptions options)
+  private RocksStore(
+      Path directory,
+      Storage lock,
+      CommitDirectories commits,
+      RocksOptions options,
+      ReadWatch reads)
       throws IOException {
     this.directory = directory;
     this.lock = lock;
     this.commits = commits;
     this.options = options;
+    this.reads = reads;
     this.working = openLastCommit();
   }
 
   /**
    * Opens a store at its last commit, and locks its directory, which is created if necessary.
    *
+   * @param reads watches the files whose reads fail, also if the store then cannot be opened
    * @throws IOException if RocksDB cannot be loaded, or the directory is in use, damaged, or of a
    *     newer format
    */
-  public static RocksStore open(Path directory, Settings settings) throws IOException {
-    return open(directory, settings, CommitDirectories.Flush.REAL);
+  public static RocksStore open(Path directory, Settings settings, ReadWatch reads)
+      throws IOException {
+    return open(directory, settings, reads, CommitDirectories.Flush.REAL);
   }
 
-  static RocksStore open(Path directory, Settings settings, CommitDirectories.Flush disk)
+  /** Opens a store for a caller that does not try again if that fails. */
+  public static RocksStore open(Path directory, Settings settings) throws IOException {
+    return open(directory, settings, new ReadWatch());
+  }
+
+  static RocksStore open(
+      Path directory, Settings settings, ReadWatch reads, CommitDirectories.Flush disk)
       throws IOException {
     RocksLibrary.load();
     Path root = directory.toAbsolutePath().normalize();
@@ -124,14 +140,17 @@ public final class RocksStore implements OrderedStore {
     RocksOptions options = new RocksOptions(root, settings);
     try {
       StoreFormat.require(lock, "rocksdb");
-      CommitDirectories commits = new CommitDirectories(root, disk);
+      CommitDirectories commits = new CommitDirectories(root, disk, reads);
       CommitDirectories.deleteTree(root.resolve(PURGE));
       CheckpointFiles.deleteLeftovers(root);
       commits.requireHardLinks();
-      return new RocksStore(root, lock, commits, options);
+      return new RocksStore(root, lock, commits, options, reads);
     } catch (IOException | RuntimeException e) {
       options.close();
       lock.close();
+      if (e instanceof UnreadableBlockException block) {
+        throw reads.failed(root, Path.of(block.file()), block);
+      }
       throw e;
     }
   }
@@ -276,7 +295,12 @@ public final class RocksStore implements OrderedStore {
     replaceAll(() -> null);
     closeDatabases();
     CheckpointFiles.install(files, directory.resolve(WORK));
-    working = RocksDatabase.open(options, directory.resolve(WORK), directory);
+    try {
+      working = RocksDatabase.open(options, directory.resolve(WORK), directory, reads);
+    } catch (TransientIoException e) {
+      reads.forget(); // the next attempt verifies the snapshot, and finds a bad block in it
+      throw e;
+    }
     changed = true;
   }
 
@@ -303,7 +327,8 @@ public final class RocksStore implements OrderedStore {
 
   @Override
   public @Nullable IOException damage() {
-    return working.damage();
+    IOException corruption = working.damage();
+    return corruption != null ? corruption : reads.damage();
   }
 
   private void purgeNow(Committer committer) throws IOException {
@@ -357,6 +382,7 @@ public final class RocksStore implements OrderedStore {
     }
     closed = true;
     closeDatabases();
+    reads.forget();
     options.close();
     try (lock) {
       CommitDirectories.deleteTree(directory.resolve(WORK));
@@ -372,7 +398,7 @@ public final class RocksStore implements OrderedStore {
       throw StoreErrors.failed(directory, e);
     }
     commits.copyLastTo(directory.resolve(WORK));
-    return RocksDatabase.open(options, directory.resolve(WORK), directory);
+    return RocksDatabase.open(options, directory.resolve(WORK), directory, reads);
   }
 
   private void closeDatabases() {

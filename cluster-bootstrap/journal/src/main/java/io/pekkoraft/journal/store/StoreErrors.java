@@ -13,8 +13,9 @@ final class StoreErrors {
   static IOException damaged(Object directory, String detail, @Nullable Throwable cause) {
     return new StoreDamagedException(
         ("The journal's store in %s is damaged: %s. Check the disk. The member replaces the store"
-                + " when another member has sent the state. If no other member has it,"
-                + " restart this member, and restore a backup if the damage remains.")
+             + " when another member has sent the state. If no other member has it, restart this"
+             + " member. Only if the damage remains on all members, restore a backup, which loses"
+             + " the later writes.")
             .formatted(directory, detail),
         cause);
   }

@@ -7,11 +7,29 @@ import java.io.IOException;
 public final class StoreException extends RuntimeException implements LocalFailure {
   private static final long serialVersionUID = 1;
 
+  private final boolean needsRollback;
+
   StoreException(String message) {
     super(message);
+    needsRollback = true;
   }
 
   StoreException(IOException cause) {
+    this(cause, true);
+  }
+
+  private StoreException(IOException cause, boolean needsRollback) {
     super(cause.getMessage(), cause);
+    this.needsRollback = needsRollback;
+  }
+
+  /** The failure of a lookup or a scan, which leaves the store as it was. */
+  static StoreException ofRead(IOException cause) {
+    return new StoreException(cause, false);
+  }
+
+  @Override
+  public boolean needsRollback() {
+    return needsRollback;
   }
 }

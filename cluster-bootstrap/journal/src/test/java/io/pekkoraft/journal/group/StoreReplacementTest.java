@@ -42,7 +42,7 @@ class StoreReplacementTest {
     var snapshot = new SnapshotDescriptor(new LogPosition(1, 5), 7, members, "file", 9, "00");
     try (MemberStore store =
         new MemberStore(
-            () -> RocksStore.open(directory, settings),
+            reads -> RocksStore.open(directory, settings, reads),
             () -> DamagedFiles.setAside(directory),
             bytes -> {})) {
       Applier applier = withUnreadableSnapshots(new JournalMachine(store));

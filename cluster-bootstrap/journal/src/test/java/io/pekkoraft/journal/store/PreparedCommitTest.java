@@ -75,7 +75,7 @@ class PreparedCommitTest {
                 .join();
           }
         };
-    try (RocksStore store = RocksStore.open(directory, SMALL, disk)) {
+    try (RocksStore store = RocksStore.open(directory, SMALL, new ReadWatch(), disk)) {
       opened[0] = store;
       store.prepareCommit(PLACE).complete();
       assertThat(store.get(PLACE)).isEqualTo(PLACE);

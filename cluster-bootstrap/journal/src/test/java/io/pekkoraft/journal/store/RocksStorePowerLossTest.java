@@ -59,7 +59,7 @@ class RocksStorePowerLossTest {
 
   @Test
   void the_store_opens_at_the_confirmed_commit_or_the_one_in_progress() throws Exception {
-    try (RocksStore store = RocksStore.open(directory, SMALL, this::flush)) {
+    try (RocksStore store = RocksStore.open(directory, SMALL, new ReadWatch(), this::flush)) {
       putAll(store, entries(20, 1));
       commit(store, "first");
       store.deleteRange(bytes("n1000005"), bytes("n1000010"));
@@ -79,7 +79,8 @@ class RocksStorePowerLossTest {
     assertThat(images).hasSizeGreaterThan(10);
     for (int i = 0; i < images.size(); i++) {
       Image image = images.get(i);
-      try (RocksStore store = RocksStore.open(write(image, i), SMALL, path -> {})) {
+      try (RocksStore store =
+          RocksStore.open(write(image, i), SMALL, new ReadWatch(), path -> {})) {
         assertThat(new State(text(store.rollback()), contents(store)))
             .as("with %s", image.directories().keySet())
             .isIn(image.allowed());

@@ -13,20 +13,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.PreparedCommit;
+import io.pekkoraft.machine.PassingDamage;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DurableText;
 import io.pekkoraft.persistence.file.TransientIoException;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -71,16 +75,42 @@ class RocksStoreTest {
    * it fails.
    */
   @Test
-  void an_unreadable_file_counts_as_damage_but_a_failure_to_create_a_directory_is_transient(
+  void a_failed_read_is_transient_and_counts_as_damage_only_while_it_keeps_failing(
       @TempDir Path other) throws IOException {
-    Files.createDirectory(other.resolve("CURRENT"));
+    Path unreadable = Files.createDirectory(other.resolve("CURRENT"));
+    ReadWatch reads = new ReadWatch(Duration.ofMillis(1));
     Path belowFile = Files.createFile(other.resolve("file")).resolve("database");
     try (RocksOptions options = new RocksOptions(other, SMALL)) {
-      assertThatThrownBy(() -> RocksDatabase.open(options, other, other))
-          .isInstanceOf(StoreDamagedException.class);
-      assertThatThrownBy(() -> RocksDatabase.open(options, belowFile, other))
+      assertThatThrownBy(() -> RocksDatabase.open(options, belowFile, other, reads))
+          .isInstanceOf(TransientIoException.class);
+      assertThatThrownBy(() -> RocksDatabase.open(options, other, other, reads))
           .isInstanceOf(TransientIoException.class);
     }
+    Waiting.await("damage").until(() -> reads.damage() != null);
+    IOException damage = Objects.requireNonNull(reads.damage());
+    assertThat(damage).hasMessageContaining("reads of CURRENT keep failing");
+
+    Files.delete(unreadable);
+    Files.write(unreadable, KEY);
+
+    Waiting.await("the end of the damage").until(((PassingDamage) damage)::hasPassed);
+    assertThat(reads.damage()).isNull();
+  }
+
+  @Test
+  void a_commit_that_could_not_be_read_once_is_not_damaged() throws IOException {
+    store.commit(PLACE);
+    close();
+    store = RocksStore.open(directory, SMALL, new ReadWatch(Duration.ofHours(1)));
+    Path record = committedFile("place");
+    Path away = Files.move(record, directory.resolve("away"));
+    Files.createDirectory(record);
+    assertThatThrownBy(store::rollback).isInstanceOf(TransientIoException.class);
+    assertThat(store.damage()).isNull();
+
+    Files.move(away, record, StandardCopyOption.REPLACE_EXISTING);
+
+    assertThat(store.rollback()).isEqualTo(PLACE);
   }
 
   @Test
@@ -153,6 +183,7 @@ class RocksStoreTest {
         RocksStore.open(
             directory,
             SMALL,
+            new ReadWatch(),
             path -> {
               if (broken.get()) {
                 throw new IOException("input/output error");
