@@ -1,6 +1,7 @@
 package io.pekkoraft.api;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import java.time.Duration;
 import java.util.Objects;
@@ -79,6 +80,7 @@ public final class TypedRaftClient<C, Q, A> {
       bytes = Objects.requireNonNull(codecs.commands().toBytes(command), "the codec returned null");
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
+      ApplicationErrors.report("a command cannot be encoded", e);
       return rejected("the command cannot be written: " + e);
     }
     try {
@@ -87,6 +89,7 @@ public final class TypedRaftClient<C, Q, A> {
       // An encode-only codec is allowed, because earlier releases never decoded at the client.
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
+      ApplicationErrors.report("a command cannot be decoded", e);
       return rejected(
           "the command was not sent, because its codec cannot read it back: "
               + e
@@ -110,6 +113,7 @@ public final class TypedRaftClient<C, Q, A> {
       bytes = Objects.requireNonNull(codecs.queries().toBytes(query), "the codec returned null");
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
+      ApplicationErrors.report("a query cannot be encoded", e);
       return rejected("the query cannot be written: " + e);
     }
     return client.read(bytes, consistency, timeout).thenApply(this::read);

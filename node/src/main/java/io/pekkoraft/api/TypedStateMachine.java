@@ -1,6 +1,7 @@
 package io.pekkoraft.api;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.Printable;
 import java.util.HashSet;
@@ -64,6 +65,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
               + " member before you upgrade the codec, or the members may diverge: {}",
           context.index(),
           Printable.of(e));
+      ApplicationErrors.report("a command cannot be decoded", e);
       return TypedAnswers.UNREADABLE.clone();
     }
     A answer = onCommand(context, read);
@@ -72,6 +74,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       LOG.warn("the answer at index {} cannot be written: {}", context.index(), Printable.of(e));
+      ApplicationErrors.report("an answer cannot be encoded", e);
       return TypedAnswers.UNWRITABLE.clone();
     }
   }

@@ -9,6 +9,7 @@ import io.pekkoraft.coordination.TableProposal.Fate;
 import io.pekkoraft.coordination.Wishes.Acquisition;
 import io.pekkoraft.coordination.Wishes.Instance;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -68,6 +69,7 @@ public final class Grants {
   private final NavigableMap<SessionId, KnownSession> sessions = new TreeMap<>();
   private final Decisions decisions = new Decisions();
   private final Rebalancing moves;
+  private int hostChoice;
   private boolean planned;
   private @Nullable TableView plannedView;
 
@@ -80,6 +82,14 @@ public final class Grants {
     this.table = table;
     this.startedNanos = startedNanos;
     this.moves = new Rebalancing(settings.rebalanceAfterNanos());
+  }
+
+  /**
+   * Lets a simulation choose among equally good hosts of a singleton. With the default of 0, the
+   * session with the lowest id wins.
+   */
+  public void chooseHostsBy(int choice) {
+    hostChoice = choice;
   }
 
   /** The reply to a ping, if any, and the commands to propose now. */
@@ -344,11 +354,11 @@ public final class Grants {
     if (decisions.awaitsAllBefore()) {
       return proposals;
     }
+    List<KnownSession> hosts = new ArrayList<>(sessions.values());
+    Collections.rotate(hosts, hostChoice);
     NameDistribution spread =
         new NameDistribution(
-            view,
-            sessions.values(),
-            session -> isLive(session, nowNanos) && !decisions.isWithheld(session.id));
+            view, hosts, session -> isLive(session, nowNanos) && !decisions.isWithheld(session.id));
     for (Assign assign : decisions.assigns()) {
       if (assign.timeToLiveNanos() == 0) {
         spread.count(assign.holder(), 1);

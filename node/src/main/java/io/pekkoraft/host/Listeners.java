@@ -8,6 +8,7 @@ import io.pekkoraft.api.GroupEvent.MemberFailed;
 import io.pekkoraft.api.GroupEvent.MembersChanged;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
@@ -163,6 +164,7 @@ public final class Listeners implements NodeObserver {
         } catch (Throwable e) {
           UserCode.rethrowIfFatal(e);
           LOG.error("a listener threw while handling {}", event, e);
+          ApplicationErrors.report("a listener of a group threw", e);
         }
       }
     }

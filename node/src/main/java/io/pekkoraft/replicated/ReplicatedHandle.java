@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.client.PatientClient;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   private final PatientClient client;
   private final VersionWait versions;
   private final Duration timeout;
+  private final ApplicationErrors.Listener errors;
 
   ReplicatedHandle(
       String name,
@@ -29,13 +31,15 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
       SerializedValues values,
       PatientClient client,
       VersionWait versions,
-      Duration timeout) {
+      Duration timeout,
+      ApplicationErrors.Listener errors) {
     this.name = name;
     this.commands = commands;
     this.values = values;
     this.client = client;
     this.versions = versions;
     this.timeout = timeout;
+    this.errors = errors;
   }
 
   @Override
@@ -131,6 +135,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     try {
       return (R) values.read("the reply", ReplyLayout.value(reply));
     } catch (UnserializableException e) {
+      errors.error("a reply cannot be deserialized", e);
       RaftRequestException failure =
           failure(type, withoutReply.apply(String.valueOf(e.getMessage())));
       failure.initCause(e.getCause());
@@ -139,6 +144,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   }
 
   private <R> CompletionStage<R> rejected(Class<?> type, IllegalArgumentException e) {
+    errors.error("a request cannot be sent", e);
     RaftRequestException failure =
         failure(type, new Outcome.Rejected(String.valueOf(e.getMessage())));
     failure.initCause(e.getCause());
@@ -164,7 +170,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     if (other.isNegative() || other.isZero()) {
       throw new IllegalArgumentException("a timeout must be positive, not " + other);
     }
-    return new ReplicatedHandle<>(name, commands, values, client, versions, other);
+    return new ReplicatedHandle<>(name, commands, values, client, versions, other, errors);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.pekkoraft.replicated;
 import com.typesafe.config.Config;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.PatientClient;
 import io.pekkoraft.time.RequestTimeout;
@@ -19,7 +20,8 @@ public final class ReplicatedInternals {
 
   static <S> ReplicatedRef<S> ref(
       Replicated<S> definition, ActorSystem<?> system, RaftClient client) {
-    return ref(definition, system, client, ClientScheduler.of(system));
+    return ref(
+        definition, system, client, ClientScheduler.of(system), ApplicationErrors.listener());
   }
 
   /**
@@ -30,7 +32,8 @@ public final class ReplicatedInternals {
       Replicated<S> definition,
       ActorSystem<?> system,
       RaftClient client,
-      ClientScheduler scheduler) {
+      ClientScheduler scheduler,
+      ApplicationErrors.Listener errors) {
     Config config = system.settings().config();
     SerializedValues values = new SerializedValues(system);
     PatientClient patient =
@@ -41,7 +44,8 @@ public final class ReplicatedInternals {
         values,
         patient,
         new VersionWait(patient, scheduler::monotonicNanos),
-        RequestTimeout.of(config));
+        RequestTimeout.of(config),
+        errors);
   }
 
   /** Casts the handle of a {@link ReplicatedValue} to its specific interface. */
@@ -77,6 +81,12 @@ public final class ReplicatedInternals {
   /** Returns the types of the queries that have a handler. */
   public static List<Class<?>> queryTypes(Replicated<?> definition) {
     return definition.handlers().queryTypes();
+  }
+
+  /** Returns a function that deserializes what a handle sends as a command. */
+  public static Function<byte[], Object> commandReader(ActorSystem<?> system) {
+    SerializedValues values = new SerializedValues(system);
+    return bytes -> values.read("the command", RequestLayout.valueOfCommand(bytes));
   }
 
   /** Returns a function that serializes commands as a handle does. */

@@ -3,6 +3,7 @@ package io.pekkoraft.replicated;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.Printable;
 import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.SessionUsage;
@@ -65,6 +66,9 @@ final class ReplicatedMachine<S>
   /** Set in tests, to report a failed round trip at the command that caused it. */
   private @Nullable Consumer<String> onFinding;
 
+  /** Set in a simulated application, to compare the states of the members. */
+  private final @Nullable ComparedStates compared;
+
   private int uncheckedCommands;
   private S state;
   private int version = 1;
@@ -95,6 +99,7 @@ final class ReplicatedMachine<S>
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
     onFinding =
         system.settings().setup().get(StrictStates.class).map(test -> test.onFinding).orElse(null);
+    compared = system.settings().setup().get(ComparedStates.class).orElse(null);
   }
 
   /** See {@link ReplicatedInternals#checkedStateMachine}. */
@@ -173,6 +178,10 @@ final class ReplicatedMachine<S>
       throw differsFromSender("there is no handler for " + command.getClass().getName(), null);
     }
     byte[] before = checksRefusals ? values.write(STATE, state) : null;
+    Consumer<Object> comparison =
+        compared == null
+            ? null
+            : compared.before(name, version, bytes, state, roundTrip.lastBytes(), values);
     Update<S, ?> update;
     try {
       update = Objects.requireNonNull(handler.function().apply(state, command), "it returned null");
@@ -201,6 +210,9 @@ final class ReplicatedMachine<S>
     boolean isReplaced = update.state() != state;
     state = update.state();
     changed(command, isReplaced);
+    if (comparison != null) {
+      comparison.accept(state);
+    }
     return reply(update.reply());
   }
 
@@ -292,6 +304,7 @@ final class ReplicatedMachine<S>
       LOG.debug("'{}': the handler of {} refused it", name, type, thrown);
     } else {
       LOG.warn("'{}': the handler of {} failed", name, type, thrown);
+      ApplicationErrors.report("the handler of " + type + " threw", thrown);
     }
   }
 
@@ -300,6 +313,7 @@ final class ReplicatedMachine<S>
       return ReplyLayout.replied(values.write("the reply", reply));
     } catch (UnserializableException e) {
       LOG.warn("'{}': {}", name, Printable.of(e.getMessage()));
+      ApplicationErrors.report("a reply cannot be serialized", e);
       return ReplyLayout.noReply(String.valueOf(e.getMessage()));
     }
   }
@@ -320,6 +334,7 @@ final class ReplicatedMachine<S>
     try {
       query = values.read("the query", RequestLayout.valueOfQuery(bytes));
     } catch (UnserializableException e) {
+      ApplicationErrors.report("a query cannot be deserialized", e);
       return ReplyLayout.refused(String.valueOf(e.getMessage()));
     }
     var handler = handlers.ofQuery(query);

@@ -2,6 +2,7 @@ package io.pekkoraft.structures;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.Printable;
 import io.pekkoraft.message.Refusal;
@@ -135,13 +136,15 @@ public final class LeaderLatch implements AutoCloseable {
   private boolean tell(String method, Runnable call) {
     return UserCode.runInStage(
         call,
-        thrown ->
-            LOG.error(
-                "The listener of the latch '{}' threw in {}(). This process does not lead, and"
-                    + " stands for election again.",
-                Printable.of(lock.name()),
-                method,
-                thrown));
+        thrown -> {
+          ApplicationErrors.report("the listener of a latch threw", thrown);
+          LOG.error(
+              "The listener of the latch '{}' threw in {}(). This process does not lead, and"
+                  + " stands for election again.",
+              Printable.of(lock.name()),
+              method,
+              thrown);
+        });
   }
 
   /** Returns whether this process is certainly the only leader at this instant. */

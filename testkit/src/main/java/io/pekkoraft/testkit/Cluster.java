@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * itself.
  *
  * <pre>{@code
- * Cluster cluster = RaftTestKit.of(Counter::new).start();
+ * Cluster cluster = RaftTestKit.of(Counter::new).strict().start();
  * String leader = cluster.awaitLeader();
  * cluster.call(leader, new byte[0]);
  *
@@ -884,6 +884,22 @@ public final class Cluster extends MessagesInHand {
   /** Returns the index of the last entry that the member has applied, or 0 before the first. */
   public long appliedIndex(String name) {
     return simulation.invariants().appliedIndex(member(name));
+  }
+
+  /**
+   * From now on, an error of the application does not fail a {@link RaftTestKit#strict strict} test
+   * if the exception or one of its causes has this type.
+   *
+   * @return a view of these exceptions. It has one for each member on which a handler has thrown
+   */
+  public <E extends Throwable> List<E> expectError(Class<E> type) {
+    return simulation.oversights().expect(type);
+  }
+
+  /** Makes the last checks of a test that has passed so far. */
+  @InternalApi
+  public void finish() {
+    simulation.oversights().finish(simulation.commands()::finish);
   }
 
   /**

@@ -86,7 +86,10 @@ public final class HeldMessage<M extends PeerMessage> {
   }
 
   private void step(String verb) {
-    simulation.story().step(verb + " " + name(envelope));
+    String commands = simulation.commands().describe(envelope);
+    simulation
+        .story()
+        .step(verb + " " + name(envelope) + (commands.isEmpty() ? "" : ": " + commands));
   }
 
   static String name(Envelope envelope) {
@@ -98,9 +101,11 @@ public final class HeldMessage<M extends PeerMessage> {
   }
 
   OrderDelivery.Message inOrder() {
+    simulation.commands().searched(envelope);
     return new OrderDelivery.Message(
         envelope,
         name(envelope),
+        () -> simulation.commands().describe(envelope),
         from() + "->" + to(),
         this::release,
         this::deliverCopy,

@@ -3,6 +3,7 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,9 @@ public final class Hold<M extends PeerMessage> {
     this.simulation = simulation;
     this.kind = kind;
     this.where = where;
-    this.matches = envelope -> kind.isInstance(envelope.message()) && filter.test(envelope);
+    Predicate<Envelope> wanted =
+        envelope -> kind.isInstance(envelope.message()) && filter.test(envelope);
+    this.matches = kind == ForwardProposal.class ? simulation.commands().hold(wanted) : wanted;
     simulation.network().hold(matches);
     simulation.story().step("hold " + kind.getSimpleName() + where);
   }

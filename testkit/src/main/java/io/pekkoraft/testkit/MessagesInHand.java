@@ -35,6 +35,7 @@ abstract class MessagesInHand {
     this.choices =
         new Choices(
             simulation.story(),
+            simulation.oversights(),
             () -> simulation.nodes().stream().map(node -> node.id().value()).toList());
     simulation.network().recordWith(left::add);
     simulation.listen(new StoryListener(simulation.story()));
@@ -113,9 +114,20 @@ abstract class MessagesInHand {
         new OrderDelivery(
             choices,
             () -> heldBy(given),
-            () -> simulation.elapse(OrderDelivery.GAP),
-            given.isEmpty() ? this::holdNoMore : () -> given.forEach(Hold::end),
+            () -> {
+              simulation.elapse(OrderDelivery.GAP);
+              simulation.commands().awaitHeld();
+            },
+            () -> endSearch(given),
             MOST_ORDERS));
+  }
+
+  private void endSearch(List<Hold<?>> holds) {
+    if (holds.isEmpty()) {
+      holdNoMore();
+    }
+    holds.forEach(Hold::end);
+    simulation.commands().searchEnded();
   }
 
   private List<OrderDelivery.Message> heldBy(List<Hold<?>> holds) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * time. The members run the production code. Begin with {@link #of} and end with {@link #start}.
  *
  * <pre>{@code
- * RaftTestKit kit = RaftTestKit.of(Counter::new).members(5).commands(random -> new byte[0]);
+ * RaftTestKit kit = RaftTestKit.of(Counter::new).strict().members(5).commands(random -> new byte[0]);
  * Cluster cluster = kit.seed(17).start();
  * cluster.faults(Duration.ofSeconds(30));
  * cluster.checkRecovery();
@@ -143,6 +143,7 @@ public final class RaftTestKit {
     var unused = clients.newStateMachine(); // reports a missing serializer before any run
     RaftTestKit kit = of(clients::newStateMachine);
     kit.replicated = clients;
+    kit.words = ReplicatedInternals.commandReader(clients.system()).andThen(String::valueOf);
     return kit;
   }
 
@@ -174,7 +175,8 @@ public final class RaftTestKit {
    *       Cluster#ref}, and the opening of their sessions takes no part in the search.
    * </ul>
    *
-   * <p>Without this option, the kit only prints what it has overlooked.
+   * <p>{@link Cluster#expectError} allows an error. Without this option, the kit only prints what
+   * it has overlooked.
    */
   public RaftTestKit strict() {
     RaftTestKit copy = copy();
@@ -301,8 +303,9 @@ public final class RaftTestKit {
 
   /**
    * Returns a copy with a function that describes commands in the trace of a failed run. By
-   * default, a command is shown as text if it is text, and otherwise in hexadecimal. A long command
-   * is truncated and shown with its length and a hash.
+   * default, a command of a {@link Replicated} state is shown by its {@code toString}. Any other
+   * command is shown as text if it is text, and otherwise in hexadecimal. A long command is
+   * truncated and shown with its length and a hash.
    */
   public RaftTestKit commandsInWords(Function<byte[], String> inWords) {
     RaftTestKit copy = copy();
@@ -410,6 +413,7 @@ public final class RaftTestKit {
    */
   @InternalApi
   public void installState(Cluster cluster) {
+    cluster.simulator().oversights().begin(strict);
     cluster.replicate(replicated);
     Workload workload = cluster.simulator().workload();
     Function<String, ? extends StateMachine> own = newStateMachine;

@@ -1,6 +1,7 @@
 package io.pekkoraft.lease;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.coordination.CoordinationLimits;
@@ -479,7 +480,10 @@ public final class RaftLease extends Lease {
       }
       UserCode.run(
           () -> listener.accept(Optional.of(failures.lost(lost))),
-          e -> LOG.error("the callback for the loss of lease {} threw", Printable.of(name), e));
+          e -> {
+            LOG.error("the callback for the loss of lease {} threw", Printable.of(name), e);
+            ApplicationErrors.report("the callback for the loss of a lease threw", e);
+          });
     }
 
     private @Nullable String takeLossCause() {

@@ -1,6 +1,7 @@
 package io.pekkoraft.singleton;
 
 import io.pekkoraft.session.Session;
+import io.pekkoraft.transport.SimulationHooks;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -76,6 +77,7 @@ final class SingletonProxy extends UntypedAbstractActor {
   private final String name;
   private final SingletonCounters counters;
   private final int bufferSize;
+  private final @Nullable SimulationHooks simulation = SimulationHooks.of(getContext().getSystem());
   private final Queue<Waiting> buffer = new ArrayDeque<>();
 
   /**
@@ -161,8 +163,10 @@ final class SingletonProxy extends UntypedAbstractActor {
       keep(new Waiting(message, sender));
     } else if (local == null || local.token() != locatedToken) {
       tenure.tell(message, sender);
-    } else if (!local.queue().offer(message, sender)) {
-      keep(new Waiting(message, sender));
+    } else if (simulation == null || !simulation.takes(tenure, message, sender)) {
+      if (!local.queue().offer(message, sender)) {
+        keep(new Waiting(message, sender));
+      }
     }
   }
 

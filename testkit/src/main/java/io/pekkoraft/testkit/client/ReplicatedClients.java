@@ -61,6 +61,6 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
   }
 
   public ReplicatedRef<?> newRef(SimulatedGroup member) {
-    return ReplicatedInternals.ref(definition, system, member, member.scheduler());
+    return ReplicatedInternals.ref(definition, system, member, member.scheduler(), member.errors());
   }
 }

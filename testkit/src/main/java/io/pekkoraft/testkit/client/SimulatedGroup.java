@@ -12,6 +12,7 @@ import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochBinding;
 import io.pekkoraft.client.Readiness;
@@ -171,7 +172,8 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
 
   @Override
   public RaftSession session(Duration timeToLive) {
-    return new VirtualSession(simulation, requests, client.session(timeToLive, EpochBinding.NONE));
+    return new VirtualSession(
+        simulation, node, requests, client.session(timeToLive, EpochBinding.NONE));
   }
 
   @Override
@@ -184,8 +186,12 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     requests.enter(
         answer,
         () -> {
+          Consumer<Outcome> answered =
+              simulation.commands().sent(node, CommandNumbers.NONE, command);
           var unused =
-              client.submitOnce(request, timeout, EpochBinding.NONE).thenAccept(answer::complete);
+              client
+                  .submitOnce(request, timeout, EpochBinding.NONE)
+                  .thenAccept(answered.andThen(answer::complete));
         });
     return answer;
   }
@@ -291,6 +297,11 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
         node.isRunning()
             ? RaftHealth.of(node.status())
             : new RaftHealth(true, false, node.id() + " is down"));
+  }
+
+  /** Returns the listener for the errors of this member's handles. */
+  ApplicationErrors.Listener errors() {
+    return simulation.oversights();
   }
 
   /** Returns a scheduler that runs this member's clients on virtual time. */

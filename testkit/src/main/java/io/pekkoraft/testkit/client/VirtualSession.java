@@ -2,12 +2,14 @@ package io.pekkoraft.testkit.client;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.workload.CommandNumbers;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Wraps a production session for a simulation. It passes each call to the simulation thread, and
@@ -15,11 +17,14 @@ import java.util.concurrent.CompletionStage;
  */
 final class VirtualSession implements RaftSession {
   private final Simulator simulation;
+  private final SimulatedMember node;
   private final Requests requests;
   private final RaftSession session;
 
-  VirtualSession(Simulator simulation, Requests requests, RaftSession session) {
+  VirtualSession(
+      Simulator simulation, SimulatedMember node, Requests requests, RaftSession session) {
     this.simulation = simulation;
+    this.node = node;
     this.requests = requests;
     this.session = session;
   }
@@ -40,6 +45,7 @@ final class VirtualSession implements RaftSession {
 
   private void begin(byte[] command, Duration timeout, CompletableFuture<Outcome> answer) {
     long operation = simulation.operations().newOperation();
+    Consumer<Outcome> answered = simulation.commands().sent(node, operation, command);
     var unused =
         session
             .propose(CommandNumbers.numbered(operation, command), timeout)
@@ -51,6 +57,7 @@ final class VirtualSession implements RaftSession {
                       0,
                       () -> {
                         check(operation, outcome);
+                        answered.accept(outcome);
                         answer.complete(outcome);
                       });
                 });

@@ -162,9 +162,18 @@ public final class SimulatedLinks {
       return; // unknown id
     }
     recent[(int) (sent++ % RECENT)] = envelope;
-    Link link = links[from.index()][to.index()];
     Envelope onTheWire = wire.apply(envelope);
     recorder.accept(onTheWire);
+    if (!holds.isEmpty() && simulation.commands().isSplit(onTheWire)) {
+      ClientCommands.split(onTheWire).forEach(part -> transmit(from, to, part, by));
+    } else {
+      transmit(from, to, onTheWire, by);
+    }
+  }
+
+  private void transmit(
+      SimulatedMember from, SimulatedMember to, Envelope onTheWire, Wires.@Nullable Wire by) {
+    Link link = links[from.index()][to.index()];
     boolean silent = by != null && by.isSilent();
     if (silent || !fits(onTheWire.message()) || loses(link) || rules.loses(onTheWire)) {
       if (simulation.hasListeners()) {
@@ -326,6 +335,10 @@ public final class SimulatedLinks {
   /** From now on, keeps back the messages that match the filter, in the order of sending. */
   public void hold(Predicate<Envelope> filter) {
     holds.add(filter);
+  }
+
+  boolean isHolding(Predicate<Envelope> filter) {
+    return holds.contains(filter);
   }
 
   public MessageRules rules() {

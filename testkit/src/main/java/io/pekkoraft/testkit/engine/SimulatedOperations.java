@@ -64,8 +64,10 @@ public final class SimulatedOperations {
       long onlyInTerm,
       Duration timeout,
       Consumer<Outcome> then) {
+    long number = newOperation();
+    Consumer<Outcome> answered = simulation.commands().sent(node, number, bytes).andThen(then);
     Operation operation =
-        new Operation(simulation, newOperation(), node, bytes, usesTime(node), onlyInTerm, then);
+        new Operation(simulation, number, node, bytes, usesTime(node), onlyInTerm, answered);
     simulation.invariants().proposed(operation);
     simulation.tell(listener -> listener.proposed(operation));
     if (node.isRunning()) {

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.engine;
 
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.JournalEvent.Founded;
@@ -10,6 +11,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.Counters;
+import io.pekkoraft.testkit.search.Oversights;
 import io.pekkoraft.testkit.search.Story;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +43,8 @@ public final class Simulator {
   private final long seed;
   private Runnable onUse = () -> {};
   private final Story story = new Story(this::nowNanos);
+  private final Oversights oversights = new Oversights(story, this::errorOfApplication);
+  private final ClientCommands commands = new ClientCommands(this, oversights);
   private final GroupIdentity group = new GroupIdentity("simulated", "group", 1);
   private final Configuration founding;
   private final List<SimulatedMember> nodes = new ArrayList<>();
@@ -214,6 +218,18 @@ public final class Simulator {
     return story;
   }
 
+  public Oversights oversights() {
+    return oversights;
+  }
+
+  public ClientCommands commands() {
+    return commands;
+  }
+
+  private AssertionError errorOfApplication(String invariant, String what, Throwable cause) {
+    return invariants.violation(null, invariant, invariant, what, cause);
+  }
+
   public SimulatorOptions options() {
     return options;
   }
@@ -319,6 +335,24 @@ public final class Simulator {
 
   /** Runs the next event, or returns false if there is none. */
   boolean step() {
+    if (!oversights.isOn()) {
+      return runNextEvent();
+    }
+    boolean ran;
+    ApplicationErrors.Listener outer = ApplicationErrors.listen(oversights);
+    try {
+      ran = runNextEvent();
+    } finally {
+      ApplicationErrors.listen(outer);
+    }
+    AssertionError failure = oversights.judge();
+    if (failure != null) {
+      throw failure;
+    }
+    return ran;
+  }
+
+  private boolean runNextEvent() {
     EventQueue.Event event = queue.poll();
     if (event == null) {
       return false;

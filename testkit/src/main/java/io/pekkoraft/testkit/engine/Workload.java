@@ -143,7 +143,8 @@ public final class Workload {
         : describeCommand(Arrays.copyOfRange(numbered, Long.BYTES, numbered.length));
   }
 
-  private static byte[] numberedCommand(LogEntry.Kind kind, byte[] payload) {
+  /** Returns the command in a payload with its number, or no bytes if there is none. */
+  static byte[] numberedCommand(LogEntry.Kind kind, byte[] payload) {
     if (kind != LogEntry.Kind.SESSION) {
       return kind == LogEntry.Kind.COMMAND ? payload : new byte[0];
     }

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.Orders;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.process.ProcessErrors;
 import io.pekkoraft.testkit.search.Choices;
 import io.pekkoraft.testkit.search.OrderDelivery;
 import io.pekkoraft.testkit.search.Story;
@@ -34,7 +35,7 @@ import org.apache.pekko.annotation.InternalApi;
  * processes.
  *
  * <pre>{@code
- * try (ApplicationCluster shop = ApplicationTestKit.of(this::main).seed(7).start()) {
+ * try (ApplicationCluster shop = ApplicationTestKit.of(this::main).strict().seed(7).start()) {
  *   shop.isolate("a");
  *   shop.elapse(Duration.ofSeconds(5));
  * }
@@ -66,6 +67,7 @@ public final class ApplicationCluster implements AutoCloseable {
 
   private final SplittableRandom random;
   private final Choices choices;
+  private final LastChecks lastChecks;
 
   ApplicationCluster(
       VirtualWorld world,
@@ -77,10 +79,11 @@ public final class ApplicationCluster implements AutoCloseable {
       Consumer<ActorSystem<?>> started) {
     this.world = world;
     this.config = config;
-    this.setup = setup;
+    this.lastChecks = new LastChecks(world);
+    this.setup = setup.and(lastChecks.states());
     this.guardian = guardian;
     this.started = started;
-    this.choices = new Choices(world.story(), this::names);
+    this.choices = new Choices(world.story(), world.oversights(), this::names);
     this.random = new SplittableRandom(world.seed()).split();
     for (int i = 0; i < size; i++) {
       Machine machine = world.add(String.valueOf((char) ('a' + i)), SYSTEM);
@@ -217,7 +220,9 @@ public final class ApplicationCluster implements AutoCloseable {
     if (!machine.isRunning()) {
       ActorSystem<?> system =
           machine.start(
-              guardian.apply(name), configs.computeIfAbsent(name, first -> config(machine)), setup);
+              ProcessErrors.watched(guardian.apply(name)),
+              configs.computeIfAbsent(name, first -> config(machine)),
+              setup);
       machine.run(() -> started.accept(system));
     }
   }
@@ -255,10 +260,19 @@ public final class ApplicationCluster implements AutoCloseable {
     machine(name).resume();
   }
 
-  /** Kills all processes, like {@link #crash}. */
+  /**
+   * Kills all processes, like {@link #crash}.
+   *
+   * @throws AssertionError if the last checks of a {@link ApplicationTestKit#strict strict} kit
+   *     fail. This method makes them unless a JUnit extension does
+   */
   @Override
   public void close() {
-    machines.forEach(Machine::kill);
+    try {
+      lastChecks.beforeClose();
+    } finally {
+      machines.forEach(Machine::kill);
+    }
   }
 
   // --- the network
@@ -329,15 +343,18 @@ public final class ApplicationCluster implements AutoCloseable {
   /**
    * Keeps back messages of this class, until {@link Network#holdNothing} is called. They wait in
    * {@link Network#held} until they are released. Each call replaces the earlier choice of which
-   * messages to hold.
+   * messages to hold. A {@link ApplicationTestKit#strict strict} kit also holds a message to a
+   * singleton that runs in the sender's own process.
    */
   public void hold(Class<?> kind) {
+    world.network().missed().lookFor(kind);
     world.network().hold(kind.getSimpleName(), carries(kind));
   }
 
   /**
    * Prepares to run the test once for each order in which the {@link #hold held} messages can be
-   * delivered; see {@link Orders}. Only messages between processes can be held.
+   * delivered; see {@link Orders}. The summary names the messages of the held class that could not
+   * be held, such as those between two actors of one process.
    */
   public Orders inEveryOrder() {
     return new Orders(
@@ -345,7 +362,7 @@ public final class ApplicationCluster implements AutoCloseable {
             choices,
             network()::inOrder,
             () -> elapse(OrderDelivery.GAP),
-            network()::holdNothing,
+            network()::endSearch,
             MOST_ORDERS));
   }
 
@@ -427,6 +444,22 @@ public final class ApplicationCluster implements AutoCloseable {
    */
   public void check() {
     world.checkNow();
+  }
+
+  /**
+   * From now on, an error of the application does not fail a {@link ApplicationTestKit#strict
+   * strict} test if the exception or one of its causes has this type.
+   *
+   * @return a view of these exceptions. It has one for each member on which a handler has thrown
+   */
+  public <E extends Throwable> List<E> expectError(Class<E> type) {
+    return world.oversights().expect(type);
+  }
+
+  /** Makes the last checks of a test that has passed so far. */
+  @InternalApi
+  public void finish() {
+    lastChecks.run();
   }
 
   /**

@@ -23,6 +23,7 @@ import org.apache.pekko.annotation.InternalApi;
  * <pre>{@code
  * ApplicationTestKit kit =
  *     ApplicationTestKit.of(process -> PekkoRaft.get(process).start("counter", new Counter()))
+ *         .strict()
  *         .config("include classpath(\"pekko-raft-application.conf\")");
  * try (ApplicationCluster cluster = kit.seed(7).start()) {
  *   cluster.faults(Duration.ofSeconds(30));
@@ -98,7 +99,8 @@ public final class ApplicationTestKit {
    *       process, and the seed chooses the first host of a singleton.
    * </ul>
    *
-   * <p>Without this option, the kit only prints what it has overlooked.
+   * <p>{@link ApplicationCluster#expectError} allows an error. Without this option, the kit only
+   * prints what it has overlooked.
    */
   public ApplicationTestKit strict() {
     ApplicationTestKit copy = copy();
@@ -214,6 +216,7 @@ public final class ApplicationTestKit {
   public ApplicationCluster start() {
     VirtualWorld world =
         VirtualWorld.of(seed, replay.isEmpty() ? "ApplicationTestKit seed " + seed : replay);
+    world.oversights().begin(strict);
     ActorSystemSetup all = checksStates ? setup.and(new StrictStates(world::problem)) : setup;
     ApplicationCluster cluster =
         new ApplicationCluster(world, size, drift, config, all, guardian, started);

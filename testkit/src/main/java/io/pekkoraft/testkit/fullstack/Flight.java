@@ -21,6 +21,7 @@ public final class Flight {
   private final Object message;
   private final Parcel parcel;
   private final Wires.@Nullable Wire wire;
+  private boolean wasHeld;
 
   /**
    * @param wire the connection that carries the message, or null for Artery
@@ -73,7 +74,17 @@ public final class Flight {
 
   /** Returns a duplicate that travels independently. */
   Flight copy() {
-    return new Flight(number, from, to, message, parcel, wire);
+    Flight copy = new Flight(number, from, to, message, parcel, wire);
+    copy.wasHeld = wasHeld;
+    return copy;
+  }
+
+  void markHeld() {
+    wasHeld = true;
+  }
+
+  boolean wasHeld() {
+    return wasHeld;
   }
 
   /**
@@ -81,6 +92,10 @@ public final class Flight {
    * it.
    */
   Object content() {
+    return contentOf(message);
+  }
+
+  static Object contentOf(Object message) {
     if (message instanceof Envelope envelope) {
       return envelope.message();
     }

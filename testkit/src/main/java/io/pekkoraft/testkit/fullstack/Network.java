@@ -2,8 +2,10 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.process.MissedMessages;
 import io.pekkoraft.testkit.fullstack.process.Parcel;
 import io.pekkoraft.testkit.fullstack.process.VirtualTime;
 import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
@@ -51,6 +53,7 @@ public final class Network {
   private final List<Consumer<Flight>> listeners = new ArrayList<>();
   private final List<BiConsumer<Flight, Object>> arrivals = new ArrayList<>();
   private final List<Delay> delays = new ArrayList<>();
+  private final MissedMessages missed = new MissedMessages();
   private Predicate<Flight> holding = flight -> false;
   private BiFunction<Flight, Object, Object> rewriting = (flight, message) -> message;
   private long leastNanos = LEAST_NANOS;
@@ -172,6 +175,7 @@ public final class Network {
    * released or dropped. Each call replaces the predicate of the previous call.
    */
   public void hold(Predicate<Flight> which) {
+    missed.stop();
     hold("the selected messages", which);
   }
 
@@ -183,6 +187,18 @@ public final class Network {
   /** Stops keeping back new messages. Messages that are already held stay held. */
   public void holdNothing() {
     holding = flight -> false;
+    missed.stop();
+  }
+
+  @InternalApi
+  public MissedMessages missed() {
+    return missed;
+  }
+
+  /** Ends the hold after a search, and names the messages that the search could not reorder. */
+  void endSearch() {
+    holdNothing();
+    missed.take().forEach(world.oversights()::unordered);
   }
 
   /** Returns the held messages, in the order of sending. */
@@ -204,12 +220,16 @@ public final class Network {
    * message that {@code OrderDelivery} delivers arrives without delay, even if the link is cut.
    */
   List<OrderDelivery.Message> inOrder() {
+    if (held.stream().anyMatch(flight -> flight.is(ForwardProposal.class))) {
+      world.oversights().unordered("the commands that share a ForwardProposal or need none");
+    }
     return held.stream()
         .map(
             flight ->
                 new OrderDelivery.Message(
                     flight,
                     flight.name(),
+                    () -> "",
                     flight.route(),
                     () -> deliverHeld(flight),
                     () -> deliverCopy(flight.copy()),
@@ -318,14 +338,58 @@ public final class Network {
     try {
       parcel = from.serializer().wrap(recipient, message, sender);
     } catch (RuntimeException notSerializable) {
-      world.problem("a message cannot be serialized: " + message, notSerializable);
+      failUnlessExpected("a message cannot be serialized: " + message, notSerializable);
       return;
+    } catch (Exception undeclared) {
+      from.errors().error(unserializable(message), undeclared);
+      if (world.oversights().isStrict()) {
+        return; // Artery drops such a message, and the sender goes on
+      }
+      throw undeclared;
     }
     if (message.getClass().getPackage() == Transport.class.getPackage()) {
       sendLookup(from, to, parcel);
     } else {
       send(from, new Flight(++sent, from.machine(), to, message, parcel, null));
     }
+  }
+
+  private static String unserializable(Object message) {
+    return "a " + Flight.contentOf(message).getClass().getName() + " cannot be serialized";
+  }
+
+  private void failUnlessExpected(String what, Exception cause) {
+    if (!world.oversights().isExpected(cause)) {
+      world.problem(what, cause);
+    }
+  }
+
+  /**
+   * With a strict kit, treats a message to the singleton in the sender's own process as if the
+   * singleton ran elsewhere: it needs a serializer, and a hold keeps it back.
+   *
+   * @return whether the message is held
+   */
+  @InternalApi
+  public boolean holdsAtHome(MachineBoot at, ActorPath recipient, Object message, ActorRef sender) {
+    if (!world.oversights().isStrict()) {
+      return false;
+    }
+    Parcel parcel;
+    try {
+      parcel = at.serializer().wrap(recipient, message, sender);
+      var unused = at.serializer().read(parcel);
+    } catch (Exception notSerializable) {
+      at.errors().error(unserializable(message), notSerializable);
+      return false;
+    }
+    Flight flight = new Flight(sent + 1, at.machine(), at.machine(), message, parcel, null);
+    boolean isHeld = holding.test(flight);
+    if (isHeld) {
+      sent++;
+      send(at, flight);
+    }
+    return isHeld;
   }
 
   /**
@@ -363,6 +427,8 @@ public final class Network {
     listeners.forEach(listener -> listener.accept(flight));
     if (holding.test(flight)) {
       held.add(flight);
+      flight.markHeld();
+      missed.wasHeld(flight.message());
       world.listener().held(flight);
       world.trace().add(time.nowNanos(), "held", flight);
     } else {
@@ -455,9 +521,12 @@ public final class Network {
       }
       Object message = rewriting.apply(flight, boot.serializer().read(flight.parcel()));
       arrivals.forEach(listener -> listener.accept(flight, message));
+      if (flight.wasHeld()) {
+        missed.wasHeld(message);
+      }
       boot.serializer().deliver(flight.parcel(), message);
-    } catch (RuntimeException notReadable) {
-      world.problem("a received message cannot be deserialized: " + flight, notReadable);
+    } catch (Exception notReadable) {
+      failUnlessExpected("a received message cannot be deserialized: " + flight, notReadable);
     }
   }
 }

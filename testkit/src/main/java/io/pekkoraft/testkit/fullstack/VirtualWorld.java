@@ -14,6 +14,7 @@ import io.pekkoraft.testkit.fullstack.recording.WorldListener;
 import io.pekkoraft.testkit.fullstack.recording.WorldRecorder;
 import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
 import io.pekkoraft.testkit.fullstack.storage.DurableLog;
+import io.pekkoraft.testkit.search.Oversights;
 import io.pekkoraft.testkit.search.Story;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,8 +56,10 @@ public final class VirtualWorld {
   private final WorldTrace trace = new WorldTrace();
   private final Story story = new Story(this::nowNanos);
   private final UserRequests requests = new UserRequests(story);
+  private final Oversights oversights = new Oversights(story, this::errorOfApplication);
   private final List<Runnable> checks = new ArrayList<>();
   private final List<AssertionError> problems = new ArrayList<>();
+  private boolean hasThrown;
   private WorldListener listener = WorldListener.NONE;
   private Function<Machine, @Nullable DurableLog> disks = machine -> null;
 
@@ -131,7 +134,20 @@ public final class VirtualWorld {
     return requests;
   }
 
+  @InternalApi
+  public Oversights oversights() {
+    return oversights;
+  }
+
+  private AssertionError errorOfApplication(String invariant, String what, Throwable cause) {
+    InvariantViolation violation = violated(invariant, what);
+    violation.initCause(cause);
+    problems.add(violation);
+    return violation;
+  }
+
   private boolean isWrong() {
+    var unused = oversights.judge();
     if (problems.isEmpty()) {
       checks.forEach(Runnable::run);
     }
@@ -360,10 +376,17 @@ public final class VirtualWorld {
    * @throws AssertionError if an invariant was violated or another problem has occurred
    */
   public void check() {
+    var unused = oversights.judge();
     if (!problems.isEmpty()) {
+      hasThrown = true;
       throw problems.get(0);
     }
     time.checkThreads();
+  }
+
+  /** Returns whether {@link #check} has thrown a problem. */
+  boolean hasThrown() {
+    return hasThrown;
   }
 
   /** Like {@link #check}, but evaluates the invariants first. */

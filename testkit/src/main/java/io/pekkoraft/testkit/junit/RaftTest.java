@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * members have started. The method runs once for each seed.
  *
  * <pre>{@code
- * @RaftTest(stateMachine = Counter.class, seeds = 50)
+ * @RaftTest(stateMachine = Counter.class, seeds = 50, strict = true)
  * void the_count_survives_the_loss_of_the_leader(Cluster cluster) {
  *   String leader = cluster.awaitLeader();
  *   cluster.call(leader, new byte[0]);

@@ -122,7 +122,7 @@ final class SeedSearch {
         throw failure instanceof Error error ? error : new AssertionError(failure);
       }
     }
-    if (orders.isUsed()) {
+    if (orders.hasSummary()) {
       System.out.println(
           report.name() + " with seed " + first.plan().seed() + " " + orders.summary());
       System.out.print(orders.runs() > 1 ? otherExtensions() : "");

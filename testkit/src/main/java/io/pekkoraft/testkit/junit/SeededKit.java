@@ -62,7 +62,7 @@ interface SeededKit {
     @Override
     public Started start(String replay) {
       Cluster cluster = kit.replayedBy(replay).start();
-      return new Started(cluster, () -> {}, cluster::report, () -> {});
+      return new Started(cluster, cluster::finish, cluster::report, () -> {});
     }
   }
 
@@ -82,7 +82,7 @@ interface SeededKit {
     @Override
     public Started start(String replay) {
       ApplicationCluster cluster = kit.replayedBy(replay).start();
-      return new Started(cluster, cluster::check, cluster::report, cluster::close);
+      return new Started(cluster, cluster::finish, cluster::report, cluster::close);
     }
   }
 }

@@ -259,6 +259,13 @@ public final class Scenario {
       story.events(events);
       events.forEach(told -> out.append(TRACE).append(' ').append(told).append('\n'));
     }
+    if (failure == null) {
+      try {
+        stage.cluster().finish();
+      } catch (AssertionError e) {
+        failure = new ScenarioFailure(file + ": after the last step", e);
+      }
+    }
     out.setLength(out.length() - 1); // remove the line break that the loop added at the end
     return new ScenarioResult(
         out.toString(), failure == null ? null : story.report(failure, run, seed, replay));

@@ -42,14 +42,16 @@ public final class Choices {
   private record Call(String code, Supplier<List<Choice>> taken) {}
 
   private final Story story;
+  private final Oversights oversights;
   private final Supplier<List<String>> members;
   private final List<Call> calls = new ArrayList<>();
   private final List<Choice> alternatives = new ArrayList<>();
   private @Nullable Plan plan;
   private boolean ordersPending;
 
-  public Choices(Story story, Supplier<List<String>> members) {
+  public Choices(Story story, Oversights oversights, Supplier<List<String>> members) {
     this.story = story;
+    this.oversights = oversights;
     this.members = members;
   }
 
@@ -61,6 +63,10 @@ public final class Choices {
 
   public Story story() {
     return story;
+  }
+
+  Oversights oversights() {
+    return oversights;
   }
 
   List<String> members() {
@@ -139,6 +145,7 @@ public final class Choices {
       throw new AssertionError("The test called inEveryOrder, but not run() on its result.");
     }
     orders().checkEnd();
+    orders().passed(oversights);
   }
 
   /** Returns the result of the run so far. */

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +32,26 @@ public final class OrderDelivery {
   private static final String LOSE = "lose";
   private static final int MOST_STEPS = 500;
 
+  /** Matches the commands that a step names after its message. */
+  private static final Pattern COMMANDS = Pattern.compile(" \\(.*");
+
   /**
    * A message that the test holds back, in a simulated group or between simulated actor systems.
    *
    * @param identity an object that identifies the message for as long as it is held
    * @param name the message's class and its link, as in {@code Heartbeat a->b}
+   * @param commands describes the commands in the message, or returns an empty string. The text
+   *     does not identify a step, because a command may contain a new id in each run
    * @param route a key that is the same for all messages from one process to one recipient
    */
   public record Message(
-      Object identity, String name, String route, Runnable deliver, Runnable copy, Runnable lose) {}
+      Object identity,
+      String name,
+      Supplier<String> commands,
+      String route,
+      Runnable deliver,
+      Runnable copy,
+      Runnable lose) {}
 
   private final Choices choices;
   private final Supplier<List<Message>> held;
@@ -50,6 +62,7 @@ public final class OrderDelivery {
   private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
   private final Map<String, Integer> namesakes = new HashMap<>();
   private final List<String> done = new ArrayList<>();
+  private final List<String> described = new ArrayList<>();
   private final List<Choice> taken = new ArrayList<>();
   private int call;
   private int limit;
@@ -124,7 +137,7 @@ public final class OrderDelivery {
       replay(given);
     }
     endHolds.run();
-    return List.copyOf(done);
+    return List.copyOf(choices.oversights().isStrict() ? described : done);
   }
 
   /**
@@ -162,7 +175,8 @@ public final class OrderDelivery {
       throw new OrderTree.Unsearchable(
           "The test holds no message, so there is no order to try.\n"
               + "Call hold before the messages are sent, and wait until they are held. Only"
-              + " messages between processes can be held.");
+              + " messages between processes can be held, and with a strict kit those to a"
+              + " singleton.");
     }
   }
 
@@ -216,7 +230,10 @@ public final class OrderDelivery {
   private @Nullable String closest(ScriptStep step) {
     List<String> possible =
         possible(List.of(COPY, LOSE).contains(step.verb()) ? step.verb() : DELIVER);
-    String wanted = step.toString();
+    String wanted =
+        step.verb().equals(RUN)
+            ? step.toString()
+            : COMMANDS.matcher(step.toString()).replaceAll("");
     String member = "(" + String.join("|", choices.members()) + ")\\b";
     for (String ignored :
         List.of("$", ScriptStep.ARROW + member, " " + member + ScriptStep.ARROW)) {
@@ -258,8 +275,17 @@ public final class OrderDelivery {
   }
 
   private void take(String step) {
-    taken.add(new Choice(call, ScriptStep.parse(step), choices.ranking()));
+    taken.add(new Choice(call, ScriptStep.parse(withCommands(step)), choices.ranking()));
     perform(step);
+  }
+
+  private String withCommands(String step) {
+    String commands = actions.containsKey(step) ? "" : messageOf(step).commands().get();
+    return commands.isEmpty() ? step : step + " (" + commands + ")";
+  }
+
+  private Message messageOf(String step) {
+    return Objects.requireNonNull(messages().get(step.substring(step.indexOf(' ') + 1)));
   }
 
   private void perform(String step) {
@@ -271,13 +297,13 @@ public final class OrderDelivery {
               + " before inEveryOrder, so that new messages do not join the order.");
     }
     done.add(step);
+    described.add(withCommands(step));
     Runnable action = actions.remove(step);
     if (action != null) {
       choices.story().step(step);
       action.run();
     } else {
-      Message message =
-          Objects.requireNonNull(messages().get(step.substring(step.indexOf(' ') + 1)));
+      Message message = messageOf(step);
       choices.story().markNextStep(step.contains(" #") ? step.substring(step.indexOf(" #")) : "");
       if (step.startsWith(LOSE)) {
         message.lose().run();

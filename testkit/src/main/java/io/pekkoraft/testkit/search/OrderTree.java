@@ -3,9 +3,12 @@ package io.pekkoraft.testkit.search;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -27,6 +30,8 @@ public final class OrderTree {
     }
   }
 
+  private static final int MOST_NAMED = 5;
+
   private static final class Node {
     final Map<Integer, Node> children = new HashMap<>(2);
     int options;
@@ -44,6 +49,9 @@ public final class OrderTree {
   private final SplittableRandom random;
   private final Node root = new Node();
   private final Deque<Node> path = new ArrayDeque<>(List.of(root));
+  private final Set<String> overlooked = new LinkedHashSet<>();
+  private final Set<String> unordered = new LinkedHashSet<>();
+  private boolean strict;
   private int runs;
   private int excluded;
   private int limit;
@@ -138,18 +146,60 @@ public final class OrderTree {
     return root.options > 0;
   }
 
-  /** Says how many orders have passed, and whether there are others. */
+  /** Adds what a run that has passed has left out. */
+  void passed(Oversights run) {
+    strict = run.isStrict();
+    overlooked.addAll(run.notes());
+    unordered.addAll(run.unordered());
+  }
+
+  /** Returns whether the {@link #summary} has anything to say. */
+  public boolean hasSummary() {
+    return isUsed() || !overlooked.isEmpty();
+  }
+
+  /**
+   * Says how many orders have passed, whether there are others, and what the kit has overlooked.
+   */
   public String summary() {
+    StringBuilder text = new StringBuilder(isUsed() ? count() : "passed");
+    if (!unordered.isEmpty()) {
+      text.append("\n  The search could not reorder ").append(some(unordered, ", ")).append('.');
+    }
+    if (!overlooked.isEmpty()) {
+      text.append("\n  The kit has overlooked that ")
+          .append(some(overlooked, ",\n  and that "))
+          .append('.');
+    }
+    if (!strict) {
+      text.append("\n  The option strict of the kit or of @RaftTest checks more.");
+    }
+    return text.toString();
+  }
+
+  private static String some(Set<String> all, String separator) {
+    return all.stream().limit(MOST_NAMED).collect(Collectors.joining(separator))
+        + (all.size() > MOST_NAMED ? ", and " + (all.size() - MOST_NAMED) + " more" : "");
+  }
+
+  private String count() {
     String except =
         excluded == 0 ? "" : ", except for " + excluded + " that an assumption has excluded";
-    if (root.finished) {
+    if (!root.finished) {
+      return "passed in a random sample of "
+          + runs
+          + " orders"
+          + except
+          + "; there are more, so raise atMost to try them";
+    }
+    if (strict && unordered.isEmpty()) {
       return (runs == 1 ? "passed in its only order" : "passed in all " + runs + " orders")
           + except;
     }
-    return "passed in a random sample of "
+    return "passed in "
         + runs
-        + " orders"
+        + (runs == 1 ? " order" : " orders")
         + except
-        + "; there are more, so raise atMost to try them";
+        + "; there may be more";
   }
 }

@@ -71,12 +71,12 @@ class OrdersTest {
       open--;
     }
 
-    @RaftTest(members = 4)
+    @RaftTest(members = 4, strict = true)
     void with_an_action(Cluster cluster) {
       ORDERS.add(heartbeats(cluster).with("crash", () -> cluster.crash("a")).atMost(24).run());
     }
 
-    @RaftTest
+    @RaftTest(strict = true)
     void lost_or_doubled(Cluster cluster) {
       ORDERS.add(heartbeats(cluster).orLost().orDoubled().run());
     }
@@ -109,7 +109,7 @@ class OrdersTest {
       heartbeats(cluster);
     }
 
-    @RaftTest
+    @RaftTest(strict = true)
     void assumes(Cluster cluster) {
       assumeFalse(heartbeats(cluster).with("nothing", () -> {}).run().get(0).startsWith("run"));
     }

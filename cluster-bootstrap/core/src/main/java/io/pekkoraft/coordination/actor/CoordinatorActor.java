@@ -11,6 +11,7 @@ import io.pekkoraft.coordination.TableProposal;
 import io.pekkoraft.coordination.TableProposal.Fate;
 import io.pekkoraft.coordination.TableResult;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.SimulationHooks;
 import io.pekkoraft.transport.Transport;
 import io.pekkoraft.transport.Transport.Recipient;
 import java.util.LinkedHashMap;
@@ -67,6 +68,8 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
     this.address = address;
     this.clock = TimeAndChance.of(context.getSystem());
     this.grants = new Grants(settings.grants(), table::view, clock.monotonicNanos());
+    SimulationHooks simulation = SimulationHooks.of(context.getSystem());
+    grants.chooseHostsBy(simulation == null ? 0 : simulation.hostChoice());
   }
 
   /**

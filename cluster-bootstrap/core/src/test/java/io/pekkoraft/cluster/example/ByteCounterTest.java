@@ -23,6 +23,7 @@ class ByteCounterTest {
 
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(ByteCounterTest::start)
+          .strict()
           .config("include classpath(\"pekko-raft-application.conf\")")
           .start();
 

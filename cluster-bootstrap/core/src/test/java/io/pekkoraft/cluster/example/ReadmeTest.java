@@ -52,7 +52,7 @@ class ReadmeTest {
   // docs: end
 
   // docs: begin test
-  static final RaftTestKit KIT = RaftTestKit.replicating(COUNTER);
+  static final RaftTestKit KIT = RaftTestKit.replicating(COUNTER).strict();
 
   @RaftTest(seeds = 20)
   void a_stale_pre_vote_grant_starts_no_election(Cluster cluster) {
@@ -107,11 +107,12 @@ class ReadmeTest {
     List<CompletionStage<Long>> numbers = new ArrayList<>();
     ApplicationTestKit kit =
         ApplicationTestKit.of(
-            system -> {
-              counts.add(startAndAddOne(system));
-              numbers.add(
-                  startAndTakeNumber(system, table).thenApply(InvoiceNumbers.Issued::number));
-            });
+                system -> {
+                  counts.add(startAndAddOne(system));
+                  numbers.add(
+                      startAndTakeNumber(system, table).thenApply(InvoiceNumbers.Issued::number));
+                })
+            .strict();
     try (ApplicationCluster cluster = kit.config(CONFIG).start()) {
       for (List<CompletionStage<Long>> replies : List.of(counts, numbers)) {
         assertThat(replies.stream().map(reply -> cluster.await("a reply", LIMIT, reply)))

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 class SeatsTest {
 
   // docs: begin failover
-  @RaftTest(replicated = Seats.class, seeds = 5)
+  @RaftTest(replicated = Seats.class, seeds = 5, strict = true)
   void a_booking_survives_the_loss_of_the_leader(Cluster cluster) {
     String leader = cluster.awaitLeader();
     assertThat(cluster.ask(leader, new Book("ann"))).isEqualTo(1);
@@ -38,7 +38,7 @@ class SeatsTest {
 
   // docs: end
 
-  @RaftTest(replicated = Seats.class, seeds = 5)
+  @RaftTest(replicated = Seats.class, seeds = 5, strict = true)
   void an_isolated_member_answers_only_local_reads(Cluster cluster) {
     cluster.ask("a", new Book("ann"));
     cluster.awaitConverged();
@@ -56,11 +56,11 @@ class SeatsTest {
     assertThat(cluster.await(linearizable)).isEqualTo(2);
   }
 
-  @RaftTest(replicated = Seats.class)
+  // docs: begin race
+  @RaftTest(replicated = Seats.class, strict = true)
   void two_guests_get_different_seats_in_whatever_order_their_requests_arrive(Cluster cluster) {
     String leader = cluster.awaitLeader();
     List<String> followers = cluster.others(leader);
-    cluster.awaitConverged();
     cluster.hold(ForwardProposal.class); // requests on their way from a follower to the leader
     var ann = cluster.ref(followers.get(0), new Seats()).ask(new Book("ann"));
     var bob = cluster.ref(followers.get(1), new Seats()).ask(new Book("bob"));
@@ -69,4 +69,5 @@ class SeatsTest {
 
     assertThat(List.of(cluster.await(ann), cluster.await(bob))).containsExactlyInAnyOrder(1, 2);
   }
+  // docs: end
 }

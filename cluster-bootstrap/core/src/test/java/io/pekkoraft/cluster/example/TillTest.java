@@ -36,6 +36,7 @@ class TillTest {
 
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(TillTest::start)
+          .strict()
           .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = ERROR")
           .config("a", members())
           .config("b", members())
@@ -111,6 +112,7 @@ class TillTest {
 
   @Test
   void a_codec_failure_is_reported_to_the_caller_and_the_group_keeps_working() {
+    cluster.expectError(IllegalArgumentException.class);
     Codec<Transfer> broken =
         Codec.of(
             transfer -> {

@@ -45,6 +45,7 @@ class BankCallsTest {
                   counts.add(BankCalls.count(system));
                   receipts.add(BankCalls.startAndUse(system));
                 })
+            .strict()
             .config(SimulatedBankTest.JACKSON)
             .start()) {
       assertThat(counts.stream().map(count -> cluster.await("a count", LIMIT, count)))
@@ -98,6 +99,7 @@ class BankCallsTest {
 
   private ApplicationCluster start() {
     return ApplicationTestKit.of(system -> banks.put(system, PekkoRaft.get(system).start(release)))
+        .strict()
         .config(SimulatedBankTest.JACKSON + SimulatedBankTest.COMPACT)
         .start();
   }

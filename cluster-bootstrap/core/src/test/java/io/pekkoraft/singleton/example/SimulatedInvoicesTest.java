@@ -38,6 +38,7 @@ class SimulatedInvoicesTest {
 
   final ApplicationTestKit kit =
       ApplicationTestKit.of(this::main)
+          .strict()
           .config("include classpath(\"pekko-raft-application.conf\")");
 
   @ApplicationTest(seeds = 2)

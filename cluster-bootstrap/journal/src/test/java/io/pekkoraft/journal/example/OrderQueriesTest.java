@@ -188,6 +188,7 @@ class OrderQueriesTest {
 
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(system -> {})
+          .strict()
           .config(
               """
               include classpath("pekko-raft-journal.conf")

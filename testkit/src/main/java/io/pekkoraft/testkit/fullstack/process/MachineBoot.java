@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fullstack.process;
 
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.transport.OutgoingMessage;
@@ -35,6 +36,7 @@ public final class MachineBoot {
   private final VirtualTime time;
   private final List<Runnable> frozen = new ArrayList<>();
   private final Wires wires;
+  private final ProcessErrors errors = new ProcessErrors(this);
   private final Object injected;
   private @Nullable ParcelSerializer serializer;
   private boolean over;
@@ -79,6 +81,10 @@ public final class MachineBoot {
     return time;
   }
 
+  public ProcessErrors errors() {
+    return errors;
+  }
+
   public Wires wires() {
     return wires;
   }
@@ -115,6 +121,7 @@ public final class MachineBoot {
     }
     MachineBoot outer = CURRENT.get();
     CURRENT.set(this);
+    ApplicationErrors.Listener outerErrors = ApplicationErrors.listen(errors);
     try {
       code.run();
     } catch (PowerLost lost) {
@@ -124,8 +131,20 @@ public final class MachineBoot {
       }
     } finally {
       CURRENT.set(outer);
+      ApplicationErrors.listen(outerErrors);
     }
     machine.settled();
+  }
+
+  /** Lets the simulation go on while this process is blocked. Its events belong to no process. */
+  private static void whileBlocked(Runnable simulation) {
+    MachineBoot blocked = CURRENT.get();
+    CURRENT.set(null);
+    try {
+      simulation.run();
+    } finally {
+      CURRENT.set(blocked);
+    }
   }
 
   /**
@@ -163,11 +182,11 @@ public final class MachineBoot {
    * @throws PowerLost if the process has ended by then
    */
   public void takeTime(long virtualNanos) {
-    time.takeTime(virtualNanos);
+    whileBlocked(() -> time.takeTime(virtualNanos));
     // Stop waiting if a failure has stopped the event loop, because the process would never be
     // resumed.
     while (paused && !over && !time.isStopped()) {
-      time.takeTime(LOOK_AGAIN_NANOS);
+      whileBlocked(() -> time.takeTime(LOOK_AGAIN_NANOS));
     }
     if (over) {
       throw new PowerLost();
@@ -236,7 +255,8 @@ public final class MachineBoot {
         return;
       }
       long limit = endless ? STUCK_NANOS : machine.virtualDuration(ownNanos);
-      time.awaitUntil(() -> over || done.getAsBoolean(), time.nowNanos() + limit);
+      whileBlocked(
+          () -> time.awaitUntil(() -> over || done.getAsBoolean(), time.nowNanos() + limit));
       if (paused || over) {
         takeTime(0);
       }

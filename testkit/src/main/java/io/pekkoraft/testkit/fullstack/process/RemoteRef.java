@@ -24,6 +24,7 @@ final class RemoteRef extends InternalActorRef {
 
   @Override
   public void $bang(Object message, @Nullable ActorRef sender) {
+    boot.errors().checkSender(this, message);
     boot.send(path, message, sender);
   }
 

@@ -1,5 +1,7 @@
 package io.pekkoraft.testkit.fullstack.process;
 
+import io.pekkoraft.testkit.fullstack.VirtualWorld;
+import io.pekkoraft.transport.SimulationHooks;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -22,7 +24,7 @@ import scala.Option;
  * instantiates this class from {@code pekko.actor.provider}.
  */
 @InternalApi
-public final class SimulatedRefProvider extends LocalActorRefProvider {
+public final class SimulatedRefProvider extends LocalActorRefProvider implements SimulationHooks {
   private final MachineBoot boot = MachineBoot.current();
   private final Address address = boot.machine().address();
   private final String here = address.toString();
@@ -61,9 +63,25 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
     Props placed =
         systemService && path.name().startsWith("eventStreamUnsubscriber-")
             ? props.withDispatcher(PumpedExecutors.LOG_DISPATCHER)
-            : props;
+            : boot.errors().watched(props, path);
+    // A strict kit must see each sender. It would miss those whose messages wait for a new mailbox.
+    boolean later = async && !boot.machine().world().oversights().isStrict();
     return super.actorOf(
-        system, placed, supervisor, path, systemService, deploy, lookupDeploy, async);
+        system, placed, supervisor, path, systemService, deploy, lookupDeploy, later);
+  }
+
+  @Override
+  public boolean takes(ActorRef recipient, Object message, ActorRef sender) {
+    ActorPath path =
+        ActorPath.fromString(recipient.path().toSerializationFormatWithAddress(address));
+    return boot.machine().world().network().holdsAtHome(boot, path, message, sender);
+  }
+
+  /** Returns the seed with a strict kit, so that consecutive seeds choose each host in turn. */
+  @Override
+  public int hostChoice() {
+    VirtualWorld world = boot.machine().world();
+    return world.oversights().isStrict() ? (int) world.seed() : 0;
   }
 
   private boolean isHere(Address other) {

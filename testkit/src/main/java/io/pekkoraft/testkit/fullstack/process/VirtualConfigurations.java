@@ -71,7 +71,8 @@ public final class VirtualConfigurations {
               if (dispatcher) {
                 forced.put(key, PumpedExecutors.class.getName());
                 forced.put(
-                    key.substring(0, key.length() - "executor".length()) + "type", "Dispatcher");
+                    key.substring(0, key.length() - "executor".length()) + "type",
+                    WatchedDispatchers.class.getName());
               }
             });
     forced.put(PumpedExecutors.LOG_DISPATCHER + ".executor", PumpedExecutors.class.getName());

@@ -1,9 +1,11 @@
 package io.pekkoraft.testkit.fullstack.recording;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
@@ -11,6 +13,7 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.Role;
 import io.pekkoraft.rules.IdentityRule;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -76,6 +79,11 @@ public final class ObservedMember implements NodeObserver {
         && role.kind() != RaftStatus.Role.FAILED;
   }
 
+  public boolean isLeader() {
+    Role role = role();
+    return role != null && role.kind() == RaftStatus.Role.LEADER;
+  }
+
   /** Removes Pekko's interceptors, such as supervision, from a behaviour. */
   private static @Nullable Behavior<?> unwrap(@Nullable Behavior<?> behavior) {
     return behavior instanceof InterceptorImpl<?, ?> around
@@ -134,6 +142,21 @@ public final class ObservedMember implements NodeObserver {
   @Override
   public void alarm(String what) {
     currentObserver().alarm(what);
+  }
+
+  @Override
+  public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
+    if (cause != null && !(cause instanceof LocalFailure || cause instanceof IOException)) {
+      boot.errors().error("the state machine of '" + group + "' has stopped", cause);
+    }
+  }
+
+  @Override
+  public void resultsDiffer(long index, NodeId other) {
+    boot.errors()
+        .error(
+            "the state machine of '" + group + "' is not deterministic",
+            new IllegalStateException("the result at index " + index + " differs on " + other));
   }
 
   @Override
