@@ -17,6 +17,7 @@ import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.observe.FlightRecorder;
 import io.pekkoraft.observe.SnapshotTransferTimer;
 import io.pekkoraft.persistence.Journal;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.time.TimeAndChance;
@@ -40,6 +41,7 @@ final class ActorPorts implements NodePorts {
   private final StateMachinePort stateMachine;
   private final ActorRef<Supplier<NodeCommand>> snapshotWriter;
   private final ActorRef<SnapshotPartsActor.Command> snapshotParts;
+  private final @Nullable StoredVerdict storedVerdict;
   private final SnapshotBudget budget;
   private final SnapshotPace pace;
   private final LogMemory.Share logShare;
@@ -62,6 +64,7 @@ final class ActorPorts implements NodePorts {
       StateMachinePort stateMachine,
       ActorRef<Supplier<NodeCommand>> snapshotWriter,
       ActorRef<SnapshotPartsActor.Command> snapshotParts,
+      @Nullable StoredVerdict storedVerdict,
       SnapshotBudget budget,
       SnapshotPace pace,
       LogMemory.Share logShare,
@@ -81,6 +84,7 @@ final class ActorPorts implements NodePorts {
     this.stateMachine = stateMachine;
     this.snapshotWriter = snapshotWriter;
     this.snapshotParts = snapshotParts;
+    this.storedVerdict = storedVerdict;
     this.budget = budget;
     this.pace = pace;
     this.logShare = logShare;
@@ -265,6 +269,16 @@ final class ActorPorts implements NodePorts {
   @Override
   public void takeStreamToSend() {
     stateMachine.ask(new StateMachineActor.TakeStream(snapshotWriter));
+  }
+
+  @Override
+  public @Nullable StoredVerdict storedVerdict() {
+    return storedVerdict;
+  }
+
+  @Override
+  public void storeVerdict(@Nullable StoredVerdict verdict) {
+    snapshotParts.tell(new SnapshotPartsActor.StoreVerdict(verdict));
   }
 
   @Override

@@ -381,6 +381,7 @@ public final class RaftNode {
                 .checking(settings.stateMachine()),
             snapshotWriter,
             snapshotParts,
+            files.verdictAtStart(),
             budget,
             pace,
             cleanup.logShare(),

@@ -13,6 +13,7 @@ import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotPartReader;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.snapshot.NoRoomException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -39,7 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the parts of a snapshot that are to be sent, and stores those that are received (Raft 7).
- * It is a separate actor so that the file I/O blocks neither the member nor the state machine.
+ * It also writes the verdict against an outvoted member, which is in the same directory. It is a
+ * separate actor so that the file I/O blocks neither the member nor the state machine.
  */
 final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotPartsActor.class);
@@ -61,6 +63,13 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
    * @param indexes the indexes of the snapshots to retain regardless of their age
    */
   record Keep(Set<Long> indexes) implements Command {}
+
+  /**
+   * @param verdict null to remove the verdict
+   */
+  record StoreVerdict(@Nullable StoredVerdict verdict) implements Command {}
+
+  private record RetryVerdict(StoreVerdict failed) implements Command {}
 
   private enum SendDue implements Command {
     INSTANCE
@@ -91,6 +100,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
   private boolean hasWarnedOfRoom;
+
+  /** The newest change of the verdict if it could not be written yet, and otherwise null. */
+  private @Nullable StoreVerdict unwritten;
 
   private Set<Long> needed = Set.of();
 
@@ -138,6 +150,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
         .onMessage(SendDue.class, go -> onSendDue())
         .onMessage(Store.class, this::onStore)
         .onMessage(Resume.class, resume -> onResume())
+        .onMessage(StoreVerdict.class, this::onStoreVerdict)
+        .onMessage(
+            RetryVerdict.class,
+            retry -> retry.failed().equals(unwritten) ? onStoreVerdict(retry.failed()) : this)
         .onMessage(Keep.class, this::onKeep)
         .onMessage(DeleteBefore.class, this::onDelete)
         .onSignal(PostStop.class, this::onStop)
@@ -315,6 +331,25 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     received = local;
     hasWarnedOfRoom = false;
     node.tell(new NodeCommand.SnapshotPartStored(local, local.length(), true));
+  }
+
+  private Behavior<Command> onStoreVerdict(StoreVerdict store) {
+    try {
+      files.storeVerdict(store.verdict());
+      unwritten = null;
+    } catch (IOException e) {
+      if (unwritten == null) {
+        LOG.warn(
+            "[{}] cannot write or remove the file {}, and keeps trying: {}",
+            files.describe(),
+            StoredVerdict.FILE,
+            e.getMessage());
+      }
+      unwritten = store;
+      getContext()
+          .scheduleOnce(PAUSE_WITHOUT_ROOM, getContext().getSelf(), new RetryVerdict(store));
+    }
+    return this;
   }
 
   private Behavior<Command> onKeep(Keep keep) {

@@ -2,6 +2,7 @@ package io.pekkoraft.machine;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +17,16 @@ import org.jspecify.annotations.Nullable;
  * one block. A member that has restored a snapshot lacks the earlier results, so it has no
  * cumulative hashes for up to two blocks. During that time, members compare the hashes of single
  * results.
+ *
+ * <p>This class also holds the <em>verdict</em> against an outvoted member. The verdict outlasts
+ * every restore of the member's own state, and ends in one of three ways:
+ *
+ * <ul>
+ *   <li>The member's result for the disputed entry equals the majority's, because one side has
+ *       computed it again with other code.
+ *   <li>A snapshot from another member has replaced the state.
+ *   <li>The leader has found that the members of that majority differ from each other.
+ * </ul>
  */
 public final class ResultHashes {
   public static final int BLOCK = 1024;
@@ -31,8 +42,9 @@ public final class ResultHashes {
   private static final String CONSEQUENCE =
       ", "
           + OUTVOTED
-          + ". It neither leads nor answers reads: fix the state machine, and"
-          + " give this member an empty data directory";
+          + ". It neither leads nor answers reads. Keep its data directory, which may have the only"
+          + " right state. If you have just changed the state machine, stop the rollout and go back"
+          + " to the earlier code (docs/state-machines.md, \"Members that differ\")";
 
   /**
    * The cumulative hashes. The array grows on demand up to {@link #KEPT} elements, so that a group
@@ -40,8 +52,11 @@ public final class ResultHashes {
    */
   private int[] hashes = new int[0];
 
-  /** The hashes of individual results, indexed like {@link #hashes}. */
-  private int[] singles = new int[0];
+  /**
+   * The hashes of individual results. They are kept as long as their entries are in the log, so
+   * that a member which has applied its log again can tell its result for an old disputed entry.
+   */
+  private final SingleResults singles = new SingleResults();
 
   /** Results are known only for the entries after this index. */
   private long base;
@@ -52,9 +67,16 @@ public final class ResultHashes {
   private long differsAt;
   private @Nullable NodeId differsFrom;
   private boolean differsInThisTerm;
-  private List<NodeId> outvotedBy = List.of();
 
-  public void applied(NodeCommand.Applied applied) {
+  /** The leader's result at {@link #differsAt}, if it has sent single results. */
+  private @Nullable Integer leadersResult;
+
+  private @Nullable StoredVerdict verdict;
+
+  /**
+   * @param firstInLog the index of the first entry that the log still has
+   */
+  public void applied(NodeCommand.Applied applied, long firstInLog) {
     int[] results = applied.results();
     if (results.length == 0 || applied.index() - results.length != newest) {
       base = applied.index();
@@ -62,24 +84,24 @@ public final class ResultHashes {
       sinceBlockBefore = 0;
       sinceBlock = 0;
       differsAt = 0;
-      outvotedBy = List.of();
+      singles.startAfter(newest);
       return;
     }
     if (hashes.length < KEPT && applied.index() >= hashes.length) {
       hashes = Arrays.copyOf(hashes, 2 * (int) Math.min(KEPT / 2, applied.index()));
-      singles = Arrays.copyOf(singles, hashes.length);
     }
+    singles.add(results, Math.min(applied.index() - KEPT, firstInLog - 1));
     for (int result : results) {
       if (newest % BLOCK == 0) {
         sinceBlockBefore = sinceBlock;
         sinceBlock = 0;
       }
       newest++;
-      singles[(int) (newest % KEPT)] = result;
       sinceBlockBefore = (sinceBlockBefore ^ result) * FACTOR + 1;
       sinceBlock = (sinceBlock ^ result) * FACTOR + 1;
       hashes[(int) (newest % KEPT)] = sinceBlockBefore == 0 ? 1 : sinceBlockBefore;
     }
+    reviewVerdict();
   }
 
   /** Returns the cumulative hash at an index, or 0 if it is unknown. */
@@ -116,13 +138,18 @@ public final class ResultHashes {
       long index = through - theirs.size() + 1 + i;
       int own = hashAt(index);
       if (own != 0 && theirs.get(i) != 0 && own != theirs.get(i)) {
-        differsAt = index;
-        differsFrom = leader;
-        differsInThisTerm = true;
-        return index;
+        return differ(index, leader, null);
       }
     }
     return 0;
+  }
+
+  private long differ(long index, NodeId leader, @Nullable Integer result) {
+    differsAt = index;
+    differsFrom = leader;
+    differsInThisTerm = true;
+    leadersResult = result;
+    return index;
   }
 
   /** The last entry that was applied. */
@@ -137,9 +164,14 @@ public final class ResultHashes {
   public List<Integer> singles(long after, long through) {
     List<Integer> run = new ArrayList<>();
     for (long index = firstKnown(after); index <= through; index++) {
-      run.add(singles[(int) (index % KEPT)]);
+      run.add(singles.known(index));
     }
     return run;
+  }
+
+  /** Returns the hash of one result, or null if it is unknown. */
+  public @Nullable Integer single(long index) {
+    return singles.at(index);
   }
 
   private long firstKnown(long after) {
@@ -154,11 +186,9 @@ public final class ResultHashes {
     long before = through - theirs.size();
     long last = Math.min(through, newest);
     for (long index = firstKnown(Math.max(after, before)); index <= last; index++) {
-      if (singles[(int) (index % KEPT)] != theirs.get((int) (index - before - 1))) {
-        differsAt = index;
-        differsFrom = leader;
-        differsInThisTerm = true;
-        return index;
+      int result = theirs.get((int) (index - before - 1));
+      if (singles.known(index) != result) {
+        return differ(index, leader, result);
       }
     }
     return 0;
@@ -168,7 +198,7 @@ public final class ResultHashes {
    * Returns whether this member's state is known to differ from that of a present or former leader.
    */
   public boolean differs() {
-    return differsAt != 0;
+    return differsAt != 0 || isOutvoted();
   }
 
   /**
@@ -176,7 +206,10 @@ public final class ResultHashes {
    * leader's, or 0. An outvoted member reports its difference to every leader.
    */
   public long differsAt(NodeId leader) {
-    return isOutvoted() || (differsInThisTerm && leader.equals(differsFrom)) ? differsAt : 0;
+    if (verdict != null) {
+      return verdict.index();
+    }
+    return differsInThisTerm && leader.equals(differsFrom) ? differsAt : 0;
   }
 
   /**
@@ -187,33 +220,86 @@ public final class ResultHashes {
     differsInThisTerm = false;
   }
 
+  // --- the verdict
+
   /**
-   * Records that the given voters agree on a result that differs from this member's. The member
-   * stays outvoted until its state is restored or {@link #liftVerdict} is called.
+   * Records that the given voters agree on a result that differs from this member's. An earlier
+   * verdict stays, because it names the result that has to be computed again.
+   *
+   * @param agreeWithLeader whether theirs is the result that the leader has sent to this member
    */
-  public void outvote(long index, List<NodeId> majority) {
-    differsAt = index;
-    differsFrom = majority.get(0);
-    outvotedBy = majority;
+  public void outvote(long index, List<NodeId> majority, boolean agreeWithLeader) {
+    if (verdict == null) {
+      Integer theirs = agreeWithLeader ? leadersResult : null;
+      verdict = new StoredVerdict(index, majority, singles.at(index), theirs);
+    }
+  }
+
+  /** Takes over the verdict that an earlier run of this member has stored. */
+  public void resume(StoredVerdict stored) {
+    verdict = stored;
+  }
+
+  /**
+   * Notes the majority's present result for the disputed entry, if these results include it.
+   *
+   * @param through the index of the last of the results
+   */
+  public void majorityHas(long through, List<Integer> theirs) {
+    long before = through - theirs.size();
+    if (verdict != null && verdict.index() > before && verdict.index() <= through) {
+      verdict = verdict.withTheirs(theirs.get((int) (verdict.index() - before - 1)));
+      reviewVerdict();
+    }
+  }
+
+  /**
+   * Lifts the verdict if the disputed results agree. The stored result of this member counts only
+   * if its state was restored from a later point, so that it does not compute that result again.
+   */
+  private void reviewVerdict() {
+    if (verdict == null || newest < verdict.index()) {
+      return;
+    }
+    Integer computed = singles.at(verdict.index());
+    if (computed != null && !computed.equals(verdict.own())) {
+      verdict = verdict.withOwn(computed);
+    }
+    Integer own = verdict.own();
+    if (own != null && own.equals(verdict.theirs())) {
+      verdict = null;
+      differsAt = 0;
+    }
   }
 
   public void liftVerdict() {
-    outvotedBy = List.of();
+    verdict = null;
+  }
+
+  /** Returns the verdict against this member, or null if it is not outvoted. */
+  public @Nullable StoredVerdict verdict() {
+    return verdict;
   }
 
   public boolean isOutvoted() {
-    return !outvotedBy.isEmpty();
+    return verdict != null;
   }
 
   public List<NodeId> outvotedBy() {
-    return outvotedBy;
+    return verdict == null ? List.of() : verdict.majority();
   }
 
   /** Describes the divergence, or returns an empty string if there is none. */
   public String trouble() {
-    return differsAt == 0
-        ? ""
-        : "from entry %d on, this member's state machine has produced other results than that of %s%s"
-            .formatted(differsAt, differsFrom, isOutvoted() ? CONSEQUENCE : "");
+    if (verdict == null) {
+      return differsAt == 0 ? "" : describe(differsAt, String.valueOf(differsFrom));
+    }
+    String other = outvotedBy().stream().findFirst().map(NodeId::value).orElse("another member");
+    return describe(verdict.index(), other) + CONSEQUENCE;
+  }
+
+  private static String describe(long index, String other) {
+    return "from entry %d on, this member's state machine has produced other results than that of %s"
+        .formatted(index, other);
   }
 }

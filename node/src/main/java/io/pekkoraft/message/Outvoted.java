@@ -10,15 +10,27 @@ import org.apache.pekko.annotation.InternalApi;
  * voters agrees on the leader's result. The type implements {@code AboutSleep} only because the
  * released sealed interface {@link PeerMessage} cannot get new direct subtypes.
  *
- * @param index the entry at which the follower has reported the difference
- * @param majority the voters that agree on the leader's result. An empty list means that no
- *     majority agrees with the leader, so the follower no longer counts as outvoted
+ * @param index the entry at which the follower has reported the difference; 0 in a withdrawal
+ * @param majority the voters that agree on the leader's result; empty in a withdrawal
  */
 @InternalApi
 public record Outvoted(long term, long index, List<NodeId> majority)
     implements PeerMessage.AboutSleep {
   public Outvoted {
     majority = List.copyOf(majority);
+  }
+
+  /** Ends the verdict against the follower, because the majority no longer agrees in itself. */
+  public static Outvoted withdrawal(long term) {
+    return new Outvoted(term, 0, List.of());
+  }
+
+  /**
+   * Returns whether this message ends the verdict. A leader of 0.5.0 sends an empty majority with
+   * an index, also while a member of the majority merely replaces its disk. That does not count.
+   */
+  public boolean isWithdrawal() {
+    return index == 0 && majority.isEmpty();
   }
 
   @Override

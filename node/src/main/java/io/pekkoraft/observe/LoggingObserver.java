@@ -167,7 +167,7 @@ public final class LoggingObserver implements NodeObserver {
   public void resultsDiffer(long index, NodeId other) {
     report(
         Level.ERROR,
-        "the command at index %d had a different result here than on %s: the state machine is not deterministic, and the states may differ from there on (docs/state-machines.md, \"Members that differ\")"
+        "the command at index %d had a different result here than on %s: the states may differ from there on. Either the state machine is not deterministic, or the members run different code. If you have just changed a handler, stop the rollout, go back, and make the change in a new version (fromVersion). Empty no data directory until you know which state is right (docs/state-machines.md, \"Members that differ\")"
             .formatted(index, other));
   }
 

@@ -43,6 +43,7 @@ public final class Recovering extends Role {
       return fail("the log cannot be used: " + e.getMessage(), e);
     }
     subsystems.recovered(state, recovered.log().fresh());
+    subsystems.results.recovered(recovered.log());
     subsystems.staleDisk.greetAll();
     long last = state.log().lastIndex();
     return become(

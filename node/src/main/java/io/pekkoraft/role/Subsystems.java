@@ -83,7 +83,7 @@ public final class Subsystems {
     forwarding = new Forwarding(node, requests.forwards(), replies);
 
     applying = new Applying(node, ports, requests);
-    results = new ResultCheck(node, ports.features(), requests.forwards());
+    results = new ResultCheck(node, ports, applying, requests.forwards());
 
     compaction = new LogCompaction(node, ports, applying);
     applying.listen(compaction);
@@ -91,8 +91,7 @@ public final class Subsystems {
     ArrivingParts arriving = new ArrivingParts(ports);
     fetch = new SnapshotFetch(node, peers, applying, arriving);
     receiver =
-        new SnapshotReceiver(
-            node, ports, requests.forwards(), applying, compaction, fetch, arriving);
+        new SnapshotReceiver(node, requests.forwards(), applying, compaction, fetch, arriving);
     served = new ServedSnapshots(node, compaction, stalls);
 
     stickiness = new LeaderStickiness(node, settings.electionTimeoutNanos());
@@ -196,6 +195,7 @@ public final class Subsystems {
       duplicates.check();
       fetch.check();
       applying.check();
+      results.check();
       if (applying.storeCommitWaits() && stalls.diskHangs()) {
         compaction.refuse(stalls.trouble());
       }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -22,13 +24,13 @@ class ResultHashesTest {
   private static void apply(ResultHashes results, int first, int last, int otherAt) {
     int[] hashes =
         IntStream.rangeClosed(first, last).map(index -> index == otherAt ? -1 : index).toArray();
-    results.applied(new NodeCommand.Applied(last, 0, 0, 0, 1, hashes));
+    results.applied(new NodeCommand.Applied(last, 0, 0, 0, 1, hashes), last);
   }
 
   private static ResultHashes from(int restored) {
     ResultHashes results = new ResultHashes();
     if (restored > 0) {
-      results.applied(new NodeCommand.Applied(restored));
+      results.applied(new NodeCommand.Applied(restored), restored);
     }
     return results;
   }
@@ -49,7 +51,7 @@ class ResultHashesTest {
     assertThat(follower.differsAt(NodeId.of("b"))).isZero();
     assertThat(follower.trouble()).contains("from entry 900 on").contains("that of a");
 
-    follower.applied(new NodeCommand.Applied(1500)); // a snapshot replaces the state
+    follower.applied(new NodeCommand.Applied(1500), 1501); // a snapshot replaces the state
     assertThat(follower.differsAt(LEADER)).isZero();
     assertThat(follower.trouble()).isEmpty();
   }
@@ -67,6 +69,36 @@ class ResultHashesTest {
         assertThat(own != 0 || index <= restored + 2 * ResultHashes.BLOCK || index <= 904).isTrue();
       }
     }
+  }
+
+  @Test
+  void a_verdict_ends_only_when_the_disputed_result_equals_that_of_the_majority() {
+    ResultHashes results = from(0);
+    results.resume(new StoredVerdict(900, List.of(LEADER), -1, null));
+    results.majorityHas(900, List.of(-1));
+    assertThat(results.isOutvoted()).as("the result is still to be computed again").isTrue();
+    results.majorityHas(900, List.of(7));
+    apply(results, 1, 1000, NO_DIFFERENCE);
+    assertThat(results.isOutvoted()).as("a third result").isTrue();
+
+    results.applied(new NodeCommand.Applied(1000), 1001); // its own snapshot
+    results.majorityHas(900, List.of(-1));
+    assertThat(results.isOutvoted()).as("the result of its earlier code").isTrue();
+    results.majorityHas(901, List.of(900, 901));
+    assertThat(results.differs()).isFalse();
+  }
+
+  @Test
+  void single_results_are_known_as_long_as_their_entries_are_in_the_log() {
+    ResultHashes results = from(0);
+    for (int index = 1; index <= 30_000; index++) {
+      results.applied(new NodeCommand.Applied(index, 0, 0, 0, 1, new int[] {index}), 5);
+    }
+    assertThat(IntStream.rangeClosed(5, 30_000)).allMatch(at -> at.equals(results.single(at)));
+
+    apply(results, 30_001, 30_001, NO_DIFFERENCE);
+    assertThat(results.single(20_000)).isNull();
+    assertThat(results.singles(0, 30_001)).hasSize(4096).startsWith(25_906).endsWith(30_001);
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.ArrayList;
@@ -297,6 +298,14 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   public boolean awaitsStateCheck() {
     return false;
   }
+
+  @Override
+  public @Nullable StoredVerdict storedVerdict() {
+    return null;
+  }
+
+  @Override
+  public void storeVerdict(@Nullable StoredVerdict verdict) {}
 
   @Override
   public String stateFinding() {

@@ -48,12 +48,12 @@ class DifferentStateTest {
     cluster.awaitConverged();
     cluster.elapse(Duration.ofSeconds(1));
     assertThat(cluster.status(odd).reason())
-        .isEqualTo(
+        .startsWith(
             "from entry 1024 on, this member's state machine has produced other results than that"
                 + " of "
                 + leader
-                + ", on which a majority agrees. It neither leads nor answers reads: fix the state"
-                + " machine, and give this member an empty data directory");
+                + ", on which a majority agrees. It neither leads nor answers reads. Keep its"
+                + " data");
     assertThat(cluster.status(leader).progress())
         .allMatch(member -> member.differsAt() == (member.member().value().equals(odd) ? 1024 : 0));
     assertThat(cluster.status(leader).reason()).isEmpty();

@@ -14,6 +14,8 @@ import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.LivesHeard;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.state.RaftEvent;
 import java.util.List;
@@ -205,6 +207,13 @@ final class LogBreaks {
   }
 
   private static void snapshots(Map<String, Consumer<BrokenGroup>> breaks) {
+    breaks.put(
+        "an outvoted member gives its state to nobody",
+        g -> {
+          g.follower.running().storeVerdict(new StoredVerdict(1, List.of(g.leader.id()), 1, 2));
+          Bytes state = new Bytes(new byte[1]);
+          g.leaves(g.follower, g.other, new SnapshotPart(g.term, g.snapshot(g.last), 0, state));
+        });
     breaks.put(
         "I27 a newer snapshot takes the place of an older one",
         g -> {

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.machine.ResultHashes;
@@ -9,9 +10,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A member is <em>outvoted</em> when its state differs from the state on which a majority of the
@@ -20,13 +29,13 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class OutvotingTest {
-  private final Cluster cluster =
+  private Cluster cluster =
       RaftTestKit.of(Machine::new).comparedBy(Machine.class, any -> 0).start();
   private final String a = cluster.members().get(0);
   private final String b = cluster.members().get(1);
   private final String c = cluster.members().get(2);
 
-  private static final class Machine implements StateMachine {
+  private static class Machine implements StateMachine {
     int state;
 
     @Override
@@ -50,12 +59,79 @@ class OutvotingTest {
     }
   }
 
+  /** Commits its state to a store, which outlives the process. */
+  private static final class StoringMachine extends Machine implements DurableState {
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Commit(int state, byte @Nullable [] place) {}
+
+    private final AtomicReference<Commit> store;
+
+    StoringMachine(AtomicReference<Commit> store) {
+      this.store = store;
+    }
+
+    @Override
+    public void commit(byte[] place) {
+      store.set(new Commit(state, place));
+    }
+
+    @Override
+    public byte @Nullable [] rollback() {
+      Commit last = Objects.requireNonNull(store.get());
+      state = last.state();
+      return last.place();
+    }
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("raft.swarm.seeds", 6));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void under_random_faults_a_wrong_state_is_neither_served_nor_copied(long seed) {
+    Map<String, AtomicReference<StoringMachine.Commit>> stores = new HashMap<>();
+    RaftTestKit kit =
+        seed % 2 == 0
+            ? RaftTestKit.of(Machine::new)
+            : RaftTestKit.onDisk(
+                disk ->
+                    new StoringMachine(
+                        stores.computeIfAbsent(
+                            disk,
+                            any -> new AtomicReference<>(new StoringMachine.Commit(0, null)))));
+    cluster =
+        kit.comparedBy(Machine.class, any -> 0).commands(any -> new byte[20]).seed(seed).start();
+    lead(seed % 3 == 0 ? c : a);
+    compareStates(0, 0, 1);
+    assertThat(notReady()).containsExactly(c);
+
+    cluster.every(Duration.ofMillis(20), this::assertThatWrongStateIsOut);
+    cluster.faults(Duration.ofSeconds(40));
+    cluster.calm();
+    cluster.elapse(Duration.ofSeconds(20));
+
+    assertThat(cluster.status(c).reason().contains(ResultHashes.OUTVOTED))
+        .as("only a wrong state keeps it out: %s", cluster.status(c))
+        .isEqualTo(machine(c).state != 0);
+  }
+
+  private void assertThatWrongStateIsOut() {
+    for (String member : cluster.members()) {
+      if (cluster.isRunning(member) && machine(member).state != 0) {
+        assertThat(member).isEqualTo(c);
+        assertThat(cluster.status(c).reason()).contains(ResultHashes.OUTVOTED);
+      }
+    }
+  }
+
   @Test
   void a_member_with_the_correct_state_is_not_outvoted_when_the_repaired_leader_returns() {
     lead(a);
     compareStates(1, 0, 0);
     assertThat(notReady()).containsExactly(a);
-    compareStates(0, 0, 0);
+    cluster.crash(a);
+    writeBlock(); // so that it needs a snapshot, which replaces its state
     restart(a);
     restart(b);
 

@@ -5,6 +5,7 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.LocalFailure;
+import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.StoreNotOpenedException;
 import io.pekkoraft.machine.UnknownVersionException;
@@ -47,6 +48,7 @@ final class ApplyFailure {
   private static final int LONGEST_RETRY_PAUSE = 8;
 
   private final NodeContext node;
+  private final ResultHashes results;
 
   private @Nullable StoppedApplying stopped;
 
@@ -77,8 +79,9 @@ final class ApplyFailure {
    */
   private boolean mayBeCommand;
 
-  ApplyFailure(NodeContext node) {
+  ApplyFailure(NodeContext node, ResultHashes results) {
     this.node = node;
+    this.results = results;
   }
 
   boolean exists() {
@@ -138,12 +141,13 @@ final class ApplyFailure {
   /**
    * Returns the minimum index of the snapshot to request from a peer, or 0 to request none. After
    * an exception of the state machine, a snapshot is requested only when the backoff has expired or
-   * the log is full.
+   * the log is full. An outvoted member requests none then, because its state may be the only right
+   * one.
    *
    * @param base the index of the most recently restored state
    */
   long awaitsStateAt(long base, Applying.Listener listener) {
-    if (awaitsStateAt > 0 || stopped == null || !canBeHelped(base)) {
+    if (awaitsStateAt > 0 || stopped == null || !canBeHelped(base) || results.isOutvoted()) {
       return awaitsStateAt;
     }
     boolean isDue = node.monotonicNanos() - failedAtNanos >= pauseNanos(threw);

@@ -7,6 +7,7 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.DamageFoundException;
+import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.UnprovenStoreException;
 import io.pekkoraft.message.ClientRequest;
@@ -68,6 +69,10 @@ public final class Applying {
   private final LogLoader loader;
   private final ApplyFailure failure;
   private final LogBeforeStore logBeforeStore;
+  private final ResultHashes results = new ResultHashes();
+
+  /** Whether the most recently restored state is a snapshot that another member has just sent. */
+  private boolean isReceived;
 
   /**
    * Whether {@link LogBeforeStore} has held back committed entries, because they are not on this
@@ -133,13 +138,18 @@ public final class Applying {
     this.ports = ports;
     this.requests = requests;
     this.loader = new LogLoader(node, ports, this::skips);
-    this.failure = new ApplyFailure(node);
+    this.failure = new ApplyFailure(node, results);
     this.logBeforeStore = new LogBeforeStore(node);
   }
 
   /** Returns the state machine version that is active for the next command. */
   public int version() {
     return version;
+  }
+
+  /** Returns the hashes of this member's results, and the verdict on them. */
+  public ResultHashes results() {
+    return results;
   }
 
   public void listen(Listener listener) {
@@ -289,6 +299,7 @@ public final class Applying {
   /** Resets the progress, because the state at this index is being restored. */
   public void restored(long index) {
     base = index;
+    isReceived = false;
     handed = index;
     reportedIndex = index - 1;
     aheadBytes = 0;
@@ -298,10 +309,24 @@ public final class Applying {
     failure.restored(index);
   }
 
+  /** Replaces the state with a received snapshot. */
+  public void replaceState(SnapshotDescriptor snapshot) {
+    restored(snapshot.index());
+    isReceived = true;
+    ports.restore(snapshot);
+  }
+
+  /** Returns whether the state machine reports that it has restored a received snapshot. */
+  boolean confirmsReceivedState(NodeCommand.Applied applied) {
+    return isReceived
+        && applied.index() == base
+        && applied.results().length == 0
+        && applied.heldIndex() == 0; // a store that is ahead of the snapshot keeps its state
+  }
+
   /** Replaces the state with a received snapshot, and keeps the log. */
   public void take(SnapshotDescriptor snapshot) {
-    ports.restore(snapshot);
-    restored(snapshot.index());
+    replaceState(snapshot);
     listener.received(snapshot);
     advance();
   }
@@ -312,8 +337,10 @@ public final class Applying {
     }
     indexBeforeRollback = Math.max(indexBeforeRollback, handed);
     SnapshotDescriptor own = node.state().snapshot();
+    boolean repeatsReceived = isReceived && base == node.state().snapshotIndex();
     ports.restore(own == null ? beforeAnyCommand() : own);
     restored(node.state().snapshotIndex());
+    isReceived = repeatsReceived;
     failure.skipped();
     appliedIndex = Math.max(0, base - 1); // until the state machine confirms the restore
   }

@@ -1,5 +1,6 @@
 package io.pekkoraft.role.apply;
 
+import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.Feature;
@@ -7,15 +8,19 @@ import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.persistence.RecoveredLog;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.request.Forwards;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Detects commands whose results on this member differ from those on the leader. The member is
  * <em>outvoted</em> if the leader then reports that a majority agrees on a result that differs from
- * this member's.
+ * this member's. This class keeps that verdict on disk, and {@link ResultHashes} says when it ends.
  */
 public final class ResultCheck {
   /**
@@ -25,7 +30,9 @@ public final class ResultCheck {
   private static final int YIELD_ELECTION_TIMEOUTS = 4;
 
   private final NodeContext node;
-  private final ResultHashes hashes = new ResultHashes();
+  private final NodePorts ports;
+  private final Applying applying;
+  private final ResultHashes hashes;
 
   private final long ownFeatures;
   private final Forwards forwards;
@@ -38,11 +45,23 @@ public final class ResultCheck {
 
   private long comparedTerm;
 
+  /** The verdict that was last passed to the disk. */
+  private @Nullable StoredVerdict stored;
+
+  /**
+   * The index of a received snapshot that has replaced the state of this outvoted member, until
+   * that is durable. Otherwise 0.
+   */
+  private long replacedAt;
+
   private record LeaderResults(NodeId leader, Heartbeat heartbeat) {}
 
-  public ResultCheck(NodeContext node, long ownFeatures, Forwards forwards) {
+  public ResultCheck(NodeContext node, NodePorts ports, Applying applying, Forwards forwards) {
     this.node = node;
-    this.ownFeatures = ownFeatures;
+    this.ports = ports;
+    this.applying = applying;
+    this.hashes = applying.results();
+    this.ownFeatures = ports.features();
     this.forwards = forwards;
   }
 
@@ -51,13 +70,53 @@ public final class ResultCheck {
     return hashes;
   }
 
+  /**
+   * Takes over the stored verdict, unless it concerns a state that the member no longer has. That
+   * is so with a new log, or if the process ended just after it had received a snapshot.
+   */
+  public void recovered(RecoveredLog log) {
+    StoredVerdict verdict = ports.storedVerdict();
+    stored = verdict;
+    if (verdict != null && !log.fresh() && !hasReceivedStateAfter(verdict, log)) {
+      hashes.resume(verdict);
+      forwards.distrustOwnResults(true);
+      hashes.outvotedBy().stream()
+          .findFirst()
+          .ifPresent(other -> node.observer().resultsDiffer(verdict.index(), other));
+    }
+  }
+
+  /** A snapshot that includes a result which this member has computed must have come later. */
+  private static boolean hasReceivedStateAfter(StoredVerdict verdict, RecoveredLog log) {
+    return verdict.own() != null
+        && log.batches().stream()
+            .map(LogBatch::snapshot)
+            .anyMatch(received -> received != null && received.index() >= verdict.index());
+  }
+
+  /** Brings the verdict on disk up to date. Called after each message. */
+  public void check() {
+    if (replacedAt > 0 && node.durableIndex() >= replacedAt) {
+      replacedAt = 0;
+      hashes.liftVerdict();
+    }
+    if (!Objects.equals(stored, hashes.verdict())) {
+      stored = hashes.verdict();
+      ports.storeVerdict(stored);
+      forwards.distrustOwnResults(hashes.differs());
+    }
+  }
+
   public void applied(NodeCommand.Applied applied) {
     if (node.isWitness()) { // a witness has no results
       return;
     }
     long before = hashes.newest();
-    hashes.applied(applied);
-    if (ahead != null) {
+    hashes.applied(applied, node.state().log().firstIndex());
+    if (hashes.isOutvoted() && applying.confirmsReceivedState(applied)) {
+      replacedAt = applied.index();
+    }
+    if (ahead != null && !hashes.isOutvoted()) {
       compareSingles(ahead, before);
     }
     forwards.distrustOwnResults(hashes.differs());
@@ -75,14 +134,21 @@ public final class ResultCheck {
       comparedTerm = heartbeat.term();
       hashes.termBegins();
     }
-    if (heartbeat.results().isEmpty() || hashes.differsAt(leader) != 0) {
+    if (heartbeat.results().isEmpty()) {
       return;
     }
-    if (!Feature.SINGLE_RESULTS.isIn(ownFeatures & header.features())) {
-      found(hashes.compare(leader, heartbeat.resultsThrough(), heartbeat.results()), leader);
-    } else if (PeerCheck.namesBootId(
-        header)) { // else the leader may not know which format this process expects
+    boolean areSingles = Feature.SINGLE_RESULTS.isIn(ownFeatures & header.features());
+    if (areSingles && !PeerCheck.namesBootId(header)) {
+      return; // the leader may not know which format this process expects
+    }
+    if (hashes.differsAt(leader) != 0) {
+      if (areSingles) {
+        hashes.majorityHas(heartbeat.resultsThrough(), heartbeat.results());
+      }
+    } else if (areSingles) {
       compareSingles(new LeaderResults(leader, heartbeat), 0);
+    } else {
+      found(hashes.compare(leader, heartbeat.resultsThrough(), heartbeat.results()), leader);
     }
   }
 
@@ -92,10 +158,12 @@ public final class ResultCheck {
    * found.
    */
   public void onVerdict(NodeId leader, Outvoted verdict) {
-    if (verdict.majority().isEmpty()) {
+    if (verdict.isWithdrawal()) {
       hashes.liftVerdict();
-    } else if (hashes.differs() && verdict.index() == hashes.differsAt(leader)) {
-      hashes.outvote(verdict.index(), verdict.majority());
+    } else if (!verdict.majority().isEmpty()
+        && hashes.differs()
+        && verdict.index() == hashes.differsAt(leader)) {
+      hashes.outvote(verdict.index(), verdict.majority(), true);
     }
   }
 

@@ -16,6 +16,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
 import java.util.List;
 import java.util.Set;
@@ -199,6 +200,12 @@ public interface NodePorts {
    * never as an incremental snapshot that lists separate files.
    */
   void takeStreamToSend();
+
+  /** Returns the verdict against this member that was on disk when it started, or null. */
+  @Nullable StoredVerdict storedVerdict();
+
+  /** Replaces the verdict on disk, or removes it if the argument is null. There is no reply. */
+  void storeVerdict(@Nullable StoredVerdict verdict);
 
   /** Lifts the throttling of snapshot writes and transfers for the given time. */
   void hurrySnapshots(long forNanos);

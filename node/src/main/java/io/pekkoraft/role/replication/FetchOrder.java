@@ -175,8 +175,8 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Lists the followers with a suitable snapshot, then this leader, and then the followers that
-   * would have to write one.
+   * Lists the followers with a suitable snapshot, then this leader unless it is outvoted, and then
+   * the followers that would have to write one.
    */
   private List<Source> sources(List<Progress> others) {
     List<Source> from = new ArrayList<>();
@@ -185,7 +185,9 @@ final class FetchOrder implements SnapshotDelivery {
       from.add(new Source(other.follower, other.incarnation));
       have += other.snapshotIndex() >= last.index() ? 1 : 0;
     }
-    from.add(have, new Source(node.self(), node.identity().incarnation()));
+    if (!replication.resultVote().isLeaderOutvoted()) {
+      from.add(have, new Source(node.self(), node.identity().incarnation()));
+    }
     return from;
   }
 }

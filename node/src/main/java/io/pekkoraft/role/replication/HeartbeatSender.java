@@ -119,9 +119,12 @@ final class HeartbeatSender {
    * that this leader has returned to clients.
    */
   private Results resultsFor(Progress progress, long nowNanos) {
+    if (progress.differsAt() != 0) {
+      Integer disputed = replication.resultVote().majoritysResult(progress);
+      return disputed == null ? Results.NONE : new Results(progress.differsAt(), List.of(disputed));
+    }
     long differsBy = progress.differsBy();
     if ((differsBy == 0 && !progress.needsSingles())
-        || progress.differsAt() != 0
         || !node.isUnderstoodBy(progress.follower, Feature.RESULTS)) {
       return Results.NONE;
     }

@@ -1,5 +1,6 @@
 package io.pekkoraft.role.replication;
 
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.Feature;
@@ -8,6 +9,7 @@ import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides at the leader which members are <em>outvoted</em>: their state machines return other
@@ -18,12 +20,17 @@ import java.util.stream.Stream;
  * <p>The decision that a member is outvoted is called a <em>verdict</em>. It requires evidence that
  * a majority agrees. So if every member has different results, for example because the results
  * contain a timestamp, all members go on serving. If a majority agreed only by chance, the verdict
- * is withdrawn as soon as the members of that majority differ from each other.
+ * is withdrawn when the members of that majority differ from each other. A member that is merely
+ * absent, or no longer a voter, is no such evidence. {@link ResultHashes} has the other ways in
+ * which a verdict ends.
  */
 public final class ResultVote {
   private final NodeContext node;
   private final ResultHashes results;
   private final List<Progress> followers;
+
+  /** The voters that have agreed with each other against this leader in its present term. */
+  private List<NodeId> againstLeader = List.of();
 
   ResultVote(NodeContext node, ResultHashes results, List<Progress> followers) {
     this.node = node;
@@ -43,7 +50,7 @@ public final class ResultVote {
     if (results.isOutvoted()) {
       // The leader itself is outvoted, so it withdraws any verdict against a member of the
       // majority. Otherwise two outvoted members could hand the leadership back and forth.
-      if (isTrusted(follower)) {
+      if (againstLeader.contains(follower.follower)) {
         liftVerdict(follower);
       }
       return;
@@ -51,14 +58,35 @@ public final class ResultVote {
     List<NodeId> agreeing = leaderAnd(other -> agreesAt(other, index));
     if (agreeing.size() > 1 && isMajority(agreeing)) {
       node.send(follower.follower, new Outvoted(node.state().term(), index, agreeing));
-    } else if (!mayMajorityAgree()) {
+    } else if (standsAlone()) {
       liftVerdict(follower);
     }
   }
 
   private void liftVerdict(Progress follower) {
-    node.send(
-        follower.follower, new Outvoted(node.state().term(), follower.differsAt(), List.of()));
+    node.send(follower.follower, Outvoted.withdrawal(node.state().term()));
+  }
+
+  /** Returns whether several followers have results, and all of them differ from this leader. */
+  private boolean standsAlone() {
+    return fullFollowers().count() > 1 && fullFollowers().allMatch(one -> one.differsAt() != 0);
+  }
+
+  /**
+   * Returns the hash of this leader's result for the entry that the follower disputes, provided
+   * that a majority has that result if the follower has it too. Otherwise returns null. An outvoted
+   * follower learns from it that the others have come round to its result, or which result it must
+   * compute.
+   */
+  @Nullable Integer majoritysResult(Progress follower) {
+    long index = follower.differsAt();
+    Predicate<Progress> agrees =
+        other -> other.differsAt() == 0 && other.differsBy() == 0 && other.agreedIndex() >= index;
+    return !results.isOutvoted()
+            && node.isUnderstoodBy(follower.follower, Feature.SINGLE_RESULTS)
+            && isMajority(leaderAnd(agrees.or(follower::equals)))
+        ? results.single(index)
+        : null;
   }
 
   /**
@@ -74,8 +102,11 @@ public final class ResultVote {
         && (follower.resultHash() != 0 || follower.snapshotIndex() < index);
   }
 
+  /** A member that does not vote counts, because it may be a voter that has replaced its disk. */
   private boolean mayMajorityAgree() {
-    return isMajority(leaderAnd(follower -> follower.differsAt() == 0));
+    Configuration members = node.state().configuration();
+    return isMajority(leaderAnd(follower -> follower.differsAt() == 0))
+        || fullFollowers().anyMatch(one -> one.differsAt() == 0 && !members.isVoter(one.follower));
   }
 
   /**
@@ -83,9 +114,6 @@ public final class ResultVote {
    * has different results, and a majority shares those results.
    */
   void judgeLeader(Progress follower) {
-    if (results.isOutvoted() && !isMajority(results.outvotedBy())) {
-      results.liftVerdict(); // the members that outvoted it are no longer a majority
-    }
     int hash = follower.resultHash();
     long index = follower.appliedIndex();
     if (follower.differsAt() == 0
@@ -102,7 +130,15 @@ public final class ResultVote {
                         && other.differsAt() != 0)
             .toList();
     if (isMajority(agreeing)) {
-      results.outvote(follower.differsAt(), agreeing);
+      againstLeader = agreeing;
+      // A follower that is outvoted itself reports an older entry, which this leader has right.
+      long disputed =
+          fullFollowers()
+              .filter(other -> agreeing.contains(other.follower))
+              .mapToLong(Progress::differsAt)
+              .max()
+              .orElseThrow();
+      results.outvote(disputed, agreeing, false);
     }
   }
 
@@ -110,12 +146,16 @@ public final class ResultVote {
    * Returns whether a follower may take over the leadership, or send its state to other members. A
    * follower with different results is not trusted as long as a majority may still agree with this
    * leader. This holds even before this leader has a verdict, because an earlier leader may already
-   * have found that follower outvoted.
+   * have found that follower outvoted. An outvoted leader trusts the majority that has outvoted it,
+   * or any follower if none of that majority votes any longer.
    */
   public boolean isTrusted(Progress follower) {
-    return results.isOutvoted()
-        ? results.outvotedBy().contains(follower.follower)
-        : follower.differsAt() == 0 || !mayMajorityAgree();
+    if (!results.isOutvoted()) {
+      return follower.differsAt() == 0 || !mayMajorityAgree();
+    }
+    List<NodeId> majority = againstLeader.isEmpty() ? results.outvotedBy() : againstLeader;
+    return majority.contains(follower.follower)
+        || voters(other -> majority.contains(other.follower)).findAny().isEmpty();
   }
 
   public boolean isLeaderOutvoted() {
@@ -126,9 +166,13 @@ public final class ResultVote {
     return Stream.concat(Stream.of(node.self()), voters(chosen)).toList();
   }
 
+  private Stream<Progress> fullFollowers() {
+    return followers.stream().filter(follower -> !follower.isWitness());
+  }
+
   private Stream<NodeId> voters(Predicate<Progress> chosen) {
-    return followers.stream()
-        .filter(follower -> !follower.isWitness() && chosen.test(follower))
+    return fullFollowers()
+        .filter(chosen)
         .map(follower -> follower.follower)
         .filter(node.state().configuration()::isVoter);
   }

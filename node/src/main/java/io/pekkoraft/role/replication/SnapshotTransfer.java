@@ -89,6 +89,9 @@ final class SnapshotTransfer implements SnapshotDelivery {
     }
     readingFrom = NOTHING;
     progressedNanos = node.monotonicNanos();
+    if (snapshot.hasState() && !compaction.mayGiveState()) {
+      return; // repeatLost tries again
+    }
     if (read.bytes().length() == 0 && snapshot.length() > 0) {
       replace();
       return;

@@ -43,6 +43,7 @@ public final class LogBudget {
   private final StateSize stateSize;
   private final long configuredBytes;
   private final UnloadRule unloading;
+  private final DisputedLog disputed;
   private final RepairRateLimit repairLimit = new RepairRateLimit();
 
   /** The state machine's error from the last snapshot attempt, or an empty string. */
@@ -65,6 +66,7 @@ public final class LogBudget {
     this.applying = applying;
     this.retention = retention;
     this.stateSize = stateSize;
+    this.disputed = new DisputedLog(node, applying.results());
     // The hard limit must not overflow.
     this.configuredBytes =
         Math.min(node.settings().retainedLogBytes(), Long.MAX_VALUE / MAX_BUDGET_FACTOR);
@@ -240,6 +242,11 @@ public final class LogBudget {
     return isFull(followerCatchesUp) && isWorthASnapshot(log.base().index(), appliedIndex);
   }
 
+  /** Returns whether snapshots are postponed, as {@link DisputedLog} wants and the heap allows. */
+  boolean keepsDisputedLog() {
+    return disputed.isKept() && isHalfEmpty();
+  }
+
   private boolean isFull(boolean followerCatchesUp) {
     // Compaction leaves half of the budget in use, so the log grows by the other half between two
     // snapshots. Only that growth is scaled by intervalShare, a fraction that differs between the
@@ -272,11 +279,13 @@ public final class LogBudget {
 
   /**
    * Removes applied commands from the heap until the hard limit on disk is reached. While the state
-   * machine cannot write snapshots, unloading continues beyond that limit.
+   * machine cannot write snapshots, unloading continues beyond that limit. So it does for a {@link
+   * DisputedLog}, except with a store, which may hold its uncommitted changes in memory.
    */
   void unload(long appliedIndex) {
     if (log().unloadedBytes() < MAX_BUDGET_FACTOR * diskBytes()
-        || (isUnwritable() && !isHalfEmpty())) {
+        || (isUnwritable() && !isHalfEmpty())
+        || (disputed.isKept() && ports.storedIndex() == Applier.NO_STORE)) {
       node.state().unload(Math.min(appliedIndex, node.durableIndex()), heapBytes(1) / 2);
     }
   }

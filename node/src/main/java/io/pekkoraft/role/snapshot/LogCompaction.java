@@ -215,6 +215,11 @@ public final class LogCompaction implements Applying.Listener {
     }
   }
 
+  /** Returns whether this member's state may go to another member or into a backup. */
+  public boolean mayGiveState() {
+    return !applying.results().isOutvoted();
+  }
+
   /** Refuses all pending snapshot requests. */
   public void refuse(String why) {
     List<Wanted> refused = List.copyOf(unanswered);
@@ -225,6 +230,10 @@ public final class LogCompaction implements Applying.Listener {
   private void answerWanted() {
     unanswered.removeIf(
         one -> {
+          if (one.asked().withState() && !mayGiveState()) {
+            one.asked().refused().accept(applying.results().trouble());
+            return true;
+          }
           SnapshotDescriptor newest = answer(one);
           SnapshotDescriptor begun = newest == null ? export.writing() : newest;
           if (begun != null && begun.index() >= one.index()) {
@@ -300,10 +309,10 @@ public final class LogCompaction implements Applying.Listener {
     }
     boolean isAskedFor =
         requestedIndex > state.snapshotIndex() && requestedIndex <= applying.appliedIndex();
-    if ((isAskedFor
-            || budget.isUnwritable()
-            || isDue(state)
-            || budget.needsSnapshot(applying.appliedIndex(), followerCatchesUp))
+    boolean isNeeded =
+        !budget.keepsDisputedLog()
+            && (isDue(state) || budget.needsSnapshot(applying.appliedIndex(), followerCatchesUp));
+    if ((isAskedFor || budget.isUnwritable() || isNeeded)
         && mayTake()
         && applying.requestStoreCommit()) {
       taking = true;
@@ -345,8 +354,8 @@ public final class LogCompaction implements Applying.Listener {
    * and returns null.
    */
   public @Nullable SnapshotDescriptor reaching(long index) {
-    if (applying.isDamaged()) {
-      return null; // even an older snapshot may share the damaged file
+    if (applying.isDamaged() || !mayGiveState()) {
+      return null; // even an older snapshot may share the damaged file, or the wrong state
     }
     SnapshotDescriptor newest = node.state().snapshot();
     if (newest != null && (!newest.hasState() || !export.isReadable(newest))) {

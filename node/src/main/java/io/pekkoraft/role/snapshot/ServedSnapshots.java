@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the snapshots that peers fetch from this member, in any role. Each snapshot and the log
- * after it are retained until the peer has caught up.
+ * after it are retained until the peer has caught up. An outvoted member serves none, and ends the
+ * transfers that it has begun.
  */
 public final class ServedSnapshots {
 
@@ -38,7 +39,7 @@ public final class ServedSnapshots {
       return;
     }
     compaction.retention().needs(member, snapshot);
-    if (wanted.maxBytes() > 0) {
+    if (wanted.maxBytes() > 0 && compaction.mayGiveState()) {
       Given before = given.get(member);
       if (before == null || !before.snapshot().equals(snapshot)) {
         given.put(member, new Given(snapshot, node.monotonicNanos()));
@@ -51,7 +52,7 @@ public final class ServedSnapshots {
   private SnapshotPart notYet() {
     long term = node.state().term();
     SnapshotDescriptor coming = compaction.exporting();
-    return coming == null || stalls.diskHangs()
+    return coming == null || !compaction.mayGiveState() || stalls.diskHangs()
         ? SnapshotPart.none(term)
         : SnapshotPart.writing(term, coming, compaction.capturedBytesWritten());
   }
@@ -63,6 +64,7 @@ public final class ServedSnapshots {
   private @Nullable SnapshotDescriptor choose(NodeId member, long index) {
     Given before = given.get(member);
     if (before != null
+        && compaction.mayGiveState()
         && before.snapshot().index() >= index
         && compaction.isReadable(before.snapshot())
         && before.snapshot().equals(compaction.retention().of(member))) {
@@ -82,7 +84,9 @@ public final class ServedSnapshots {
       compaction.unreadable(read.snapshot());
     }
     Given present = given.get(read.follower());
-    if (present == null || !present.snapshot().equals(read.snapshot())) {
+    if (present == null
+        || !present.snapshot().equals(read.snapshot())
+        || !compaction.mayGiveState()) {
       return;
     }
     node.send(

@@ -9,7 +9,6 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
-import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.role.request.Forwards;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotReceiver {
   private final NodeContext node;
-  private final NodePorts ports;
   private final Forwards forwards;
   private final Applying applying;
   private final LogCompaction compaction;
@@ -37,14 +35,12 @@ public final class SnapshotReceiver {
 
   public SnapshotReceiver(
       NodeContext node,
-      NodePorts ports,
       Forwards forwards,
       Applying applying,
       LogCompaction compaction,
       SnapshotFetch fetch,
       ArrivingParts arriving) {
     this.node = node;
-    this.ports = ports;
     this.forwards = forwards;
     this.applying = applying;
     this.compaction = compaction;
@@ -128,8 +124,7 @@ public final class SnapshotReceiver {
   private void install(SnapshotDescriptor snapshot) {
     node.record(new RaftEvent.SnapshotInstalled(snapshot));
     forwards.installed(snapshot.position());
-    applying.restored(snapshot.index());
-    ports.restore(snapshot);
+    applying.replaceState(snapshot);
     compaction.installed(snapshot);
     node.contact().matched(snapshot.index());
   }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot directory of one member. A file gets its final name only when it is complete and
@@ -46,7 +47,10 @@ public final class SnapshotFiles implements AutoCloseable {
   private final Storage storage;
   private final FilePool pool;
 
-  private SnapshotFiles(Storage storage) {
+  private final @Nullable StoredVerdict verdictAtStart;
+
+  private SnapshotFiles(Storage storage) throws IOException {
+    this.verdictAtStart = StoredVerdict.read(storage);
     this.storage = storage;
     this.pool = new FilePool(storage);
   }
@@ -69,6 +73,16 @@ public final class SnapshotFiles implements AutoCloseable {
 
   Storage storage() {
     return storage;
+  }
+
+  /** Returns the verdict that the directory had when it was opened, or null. */
+  public @Nullable StoredVerdict verdictAtStart() {
+    return verdictAtStart;
+  }
+
+  /** Durably replaces the verdict against this member. Null removes it. */
+  public void storeVerdict(@Nullable StoredVerdict verdict) throws IOException {
+    StoredVerdict.write(storage, verdict);
   }
 
   /** Starts a file for the snapshot that includes everything up to {@code index}. */

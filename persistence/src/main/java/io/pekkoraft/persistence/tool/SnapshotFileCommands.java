@@ -5,6 +5,7 @@ import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.snapshot.SnapshotFileInspection;
 import io.pekkoraft.persistence.snapshot.SnapshotFileInspection.File;
 import io.pekkoraft.persistence.snapshot.SnapshotFileInspection.Kind;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -78,8 +79,12 @@ final class SnapshotFileCommands {
       case LISTED -> line.with("listed", true);
       case PUT_ASIDE -> line.with("putAside", true);
       case UNFINISHED -> line.with("leftOver", true);
-      case FOREIGN -> line.with("foreign", true);
+      case FOREIGN -> line.with(isVerdict(file) ? "contradicted" : "foreign", true);
     };
+  }
+
+  private static boolean isVerdict(File file) {
+    return file.name().equals(StoredVerdict.FILE);
   }
 
   /** Prints an informational note about the file, if there is one. */
@@ -91,7 +96,10 @@ final class SnapshotFileCommands {
                   + " unless its transfer can be resumed";
           case LISTED -> "";
           case PUT_ASIDE -> "was found damaged by an earlier start and put aside; nothing uses it";
-          case FOREIGN -> "is not a pekko-raft file; it is left alone";
+          case FOREIGN ->
+              isVerdict(file)
+                  ? "records that a majority has contradicted a result of this member"
+                  : "is not a pekko-raft file; it is left alone";
           case SNAPSHOT ->
               needed.isEmpty() || neededAs(file) != null
                   ? ""

@@ -3,6 +3,7 @@ package io.pekkoraft.persistence.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.TracedStorage;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,31 @@ class SnapshotFilesTest {
       writer.stream().write(STATE);
       return writer.commit();
     }
+  }
+
+  @Test
+  void a_verdict_is_stored_as_documented_and_a_damaged_one_still_counts() throws IOException {
+    StoredVerdict verdict = new StoredVerdict(26, List.of(NodeId.of("a"), NodeId.of("b")), -2, 0);
+    open().storeVerdict(verdict);
+    open().deleteBefore(100);
+    Path file = temp.resolve("snapshots/CONTRADICTED");
+    assertThat(Files.readString(file))
+        .startsWith(
+            """
+            pekko-raft verdict, format 1
+            index = 000000000000001a
+            majority = a
+            majority = b
+            own = 00000000fffffffe
+            theirs = 0000000000000000
+            """);
+    assertThat(open().verdictAtStart()).isEqualTo(verdict);
+
+    Files.writeString(file, "");
+    assertThat(open().verdictAtStart()).isEqualTo(new StoredVerdict(1, List.of(), null, null));
+
+    open().storeVerdict(null);
+    assertThat(open().verdictAtStart()).isNull();
   }
 
   @Test

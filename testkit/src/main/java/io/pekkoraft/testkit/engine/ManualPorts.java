@@ -15,6 +15,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Asked;
@@ -266,6 +267,14 @@ public final class ManualPorts implements NodePorts, NodeObserver {
   public boolean awaitsStateCheck() {
     return false;
   }
+
+  @Override
+  public @Nullable StoredVerdict storedVerdict() {
+    return null;
+  }
+
+  @Override
+  public void storeVerdict(@Nullable StoredVerdict verdict) {}
 
   @Override
   public String stateFinding() {

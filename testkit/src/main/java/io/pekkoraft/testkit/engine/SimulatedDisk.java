@@ -8,6 +8,7 @@ import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.RecoveredLog;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ public final class SimulatedDisk {
   private int replaced;
 
   private boolean fresh = true;
+  private @Nullable StoredVerdict verdict;
 
   // The result of applying all durable batches in order.
   private HardState hardState = HardState.INITIAL;
@@ -59,6 +61,7 @@ public final class SimulatedDisk {
     copy.descriptor = descriptor;
     copy.replaced = replaced;
     copy.fresh = fresh;
+    copy.verdict = verdict;
     copy.hardState = hardState;
     copy.hashes = hashes.clone();
     copy.lastIndex = lastIndex;
@@ -235,6 +238,15 @@ public final class SimulatedDisk {
   }
 
   // --- snapshot files
+
+  /** Returns the record that a majority has contradicted this member, or null. */
+  public @Nullable StoredVerdict verdict() {
+    return verdict;
+  }
+
+  void verdict(@Nullable StoredVerdict stored) {
+    verdict = stored;
+  }
 
   public byte @Nullable [] file(String name) {
     return files.get(name);

@@ -15,6 +15,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Counters;
@@ -186,6 +187,16 @@ public final class SimulatedProcess implements NodePorts {
   @Override
   public void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes) {
     storage.storeSnapshotPart(snapshot, offset, bytes);
+  }
+
+  @Override
+  public @Nullable StoredVerdict storedVerdict() {
+    return storage.readVerdict();
+  }
+
+  @Override
+  public void storeVerdict(@Nullable StoredVerdict verdict) {
+    storage.storeVerdict(verdict);
   }
 
   // --- time

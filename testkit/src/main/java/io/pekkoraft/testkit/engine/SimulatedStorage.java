@@ -8,6 +8,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.RecoveredLog;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.context.NodePorts.Kept;
 import io.pekkoraft.testkit.Counters;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class SimulatedStorage {
   private boolean held;
   private boolean failNext;
   private @Nullable Boolean decided;
+  private @Nullable StoredVerdict newestVerdict;
   private long slowFactor = 1;
   private long slowestNanos = Long.MAX_VALUE;
 
@@ -153,6 +155,23 @@ public final class SimulatedStorage {
 
   private void tellDisk() {
     simulation.tell(listener -> listener.diskChanged(node));
+  }
+
+  /** Returns whether this process has found a verdict against it, or has asked to store one. */
+  public boolean hasVerdict() {
+    return newestVerdict != null;
+  }
+
+  @Nullable StoredVerdict readVerdict() {
+    newestVerdict = node.disk().verdict();
+    return newestVerdict;
+  }
+
+  /** Stores the verdict after the disk's latency. The newest of several pending changes counts. */
+  void storeVerdict(@Nullable StoredVerdict verdict) {
+    SimulatedDisk disk = node.disk();
+    newestVerdict = verdict;
+    onDisk(simulation.options().diskLatency(), () -> disk.verdict(newestVerdict));
   }
 
   void compact(SnapshotDescriptor snapshot, Kept kept) {

@@ -378,6 +378,7 @@ public final class Invariants implements Checks {
     elections.leaves(node, envelope);
     acknowledgements.leaves(node, message);
     witnesses.leaves(node, envelope);
+    states.leaves(node, message);
     bounds.leaves(node, envelope);
     commits.leaves(node, envelope);
     conduct.leaves(node, envelope);

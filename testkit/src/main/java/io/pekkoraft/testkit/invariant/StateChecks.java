@@ -2,6 +2,9 @@ package io.pekkoraft.testkit.invariant;
 
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.InstallSnapshot;
+import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
@@ -195,6 +198,17 @@ public final class StateChecks {
     applied[node.index()] = entry.index();
     skips.restored(node, stateIndex);
     checkRestored(node, stateIndex, state, () -> "its database");
+  }
+
+  void leaves(SimulatedMember node, PeerMessage message) {
+    boolean hasState =
+        (message instanceof SnapshotPart part && part.bytes().length() > 0)
+            || (message instanceof InstallSnapshot install && install.bytes().length() > 0);
+    invariants.check(
+        !(hasState && node.running().storage().hasVerdict()),
+        "an outvoted member gives its state to nobody",
+        node,
+        () -> "it sends " + message);
   }
 
   private void compare(SimulatedMember node, LogEntry entry, byte[] result, SimulatedState state) {

@@ -12,6 +12,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import java.util.List;
@@ -201,6 +202,16 @@ final class ScriptedPorts implements NodePorts {
   @Override
   public boolean awaitsStateCheck() {
     return delegate.awaitsStateCheck();
+  }
+
+  @Override
+  public @Nullable StoredVerdict storedVerdict() {
+    return delegate.storedVerdict();
+  }
+
+  @Override
+  public void storeVerdict(@Nullable StoredVerdict verdict) {
+    delegate.storeVerdict(verdict);
   }
 
   @Override

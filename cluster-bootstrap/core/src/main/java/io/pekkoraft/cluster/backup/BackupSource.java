@@ -8,6 +8,7 @@ import io.pekkoraft.cluster.remote.RemoteAnswer.Replica;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.persistence.snapshot.OutgoingBackup;
 import io.pekkoraft.time.Deadlines;
@@ -135,6 +136,7 @@ public final class BackupSource implements RemoteAdmin.Source {
         status.appliedIndex() > 0
             && !status.removed()
             && status.stopped() == null
+            && !status.reason().contains(ResultHashes.OUTVOTED)
             && status.role() != RaftStatus.Role.FAILED
             && !status.configuration().isWitness(status.node());
     boolean leads = status.role() == RaftStatus.Role.LEADER;

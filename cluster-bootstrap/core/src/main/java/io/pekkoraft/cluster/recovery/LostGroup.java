@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -91,11 +92,28 @@ public final class LostGroup {
    * Plans the recovery. A log may depend on its member's store, and only one survivor's store can
    * be used, so this method chooses the store that yields the newest log. In a tie, the survivor
    * that is listed first wins. A store outside the data directories is assumed to belong to the
-   * first survivor.
+   * first survivor. The state of a member that a majority has contradicted is used only if no other
+   * survivor has a usable one.
    *
    * @throws OperatorException if the group cannot be recovered with any store
    */
   public static LostGroup withBestStore(List<Part> parts, List<Survivor> survivors) {
+    return avoidingContradicted(parts, usable -> withBestStoreOf(usable, survivors));
+  }
+
+  static LostGroup avoidingContradicted(List<Part> parts, Function<List<Part>, LostGroup> plan) {
+    if (parts.stream().anyMatch(Part::isContradicted)
+        && !parts.stream().allMatch(Part::isContradicted)) {
+      try {
+        return plan.apply(parts.stream().map(Part::withoutContradictedState).toList());
+      } catch (OperatorException unusable) {
+        // Only a contradicted state is left, and the report warns of it.
+      }
+    }
+    return plan.apply(parts);
+  }
+
+  private static LostGroup withBestStoreOf(List<Part> parts, List<Survivor> survivors) {
     List<LostGroup> possible = new ArrayList<>();
     for (Survivor survivor : survivors) {
       if (survivor.hasStoreOf(parts)) {
@@ -242,6 +260,11 @@ public final class LostGroup {
                 committed == 0
                     ? ""
                     : "; at least those to %d were confirmed".formatted(committed)));
+    if (best.isContradicted() && ranked.stream().noneMatch(Part::isStateExcluded)) {
+      lines.add(
+          "  may be wrong: a majority has contradicted the results of %s, and the new group takes its state"
+              .formatted(best.id()));
+    }
     Part newest = Collections.max(ranked, Comparator.comparing(Part::newest));
     if (newest.newest().compareTo(best.last()) > 0) {
       lines.add(

@@ -41,6 +41,8 @@ final class MergedLog {
    */
   private final boolean wasRecovered;
 
+  private final boolean excludesContradicted;
+
   private final Map<Long, LogEntry> entries = new HashMap<>();
 
   /**
@@ -69,6 +71,7 @@ final class MergedLog {
     this.parts = parts;
     this.doubtful =
         others.stream().filter(Part::knowsGroup).map(Part::snapshots).collect(Collectors.toSet());
+    this.excludesContradicted = parts.stream().anyMatch(Part::isStateExcluded);
     this.wasRecovered =
         parts.stream().anyMatch(part -> part.newest().term() >= RecoveredGroup.TERMS);
     commands(parts).forEach(entry -> entries.put(entry.hash(), entry));
@@ -87,7 +90,10 @@ final class MergedLog {
                   descriptor.contentHash());
       if (base != null) {
         snapshots.put(base.snapshot().chainHash(), base);
-      } else if (descriptor != null && part.needsStore() && part.owner().equals(first)) {
+      } else if (descriptor != null
+          && part.needsStore()
+          && !part.isStateExcluded()
+          && part.owner().equals(first)) {
         snapshots.put(descriptor.chainHash(), new Base(part, descriptor));
       }
     }
@@ -146,7 +152,7 @@ final class MergedLog {
     for (Holder holder : holders) {
       Part part = holder.part();
       SurvivingSnapshots.Intact found = part.snapshots().at(position.index());
-      if (found == null) {
+      if (found == null || (excludesContradicted && part.snapshots().isContradicted(found))) {
         continue;
       }
       boolean isProven =

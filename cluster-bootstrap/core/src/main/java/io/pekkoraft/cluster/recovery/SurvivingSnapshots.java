@@ -8,6 +8,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.snapshot.SnapshotFileInspection;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ final class SurvivingSnapshots {
 
   private final Map<Long, List<Path>> unverified = new HashMap<>();
   private final Map<Long, Intact> intact = new HashMap<>();
+  private final List<Path> contradicted = new ArrayList<>();
   private final Path present;
   private final PrintStream err;
 
@@ -53,6 +55,9 @@ final class SurvivingSnapshots {
     directories.addAll(DataDirectory.setAside(new DirectoryStorageProvider(), data, group));
     for (String directory : directories) {
       Path snapshots = data.resolve(directory).resolve(GroupDirectory.SNAPSHOTS);
+      if (Files.exists(snapshots.resolve(StoredVerdict.FILE))) {
+        contradicted.add(snapshots);
+      }
       if (Files.isDirectory(snapshots)) {
         try (Stream<Path> files = Files.list(snapshots)) {
           files.sorted().forEach(this::add);
@@ -66,6 +71,19 @@ final class SurvivingSnapshots {
     if (name.matches()) {
       unverified.computeIfAbsent(Long.valueOf(name.group(1)), any -> new ArrayList<>()).add(file);
     }
+  }
+
+  /**
+   * Returns whether a majority has contradicted the member.
+   *
+   * @param former true to ask about the members that were set aside, instead of the present one
+   */
+  boolean areContradicted(boolean former) {
+    return contradicted.stream().anyMatch(directory -> directory.startsWith(present) != former);
+  }
+
+  boolean isContradicted(Intact file) {
+    return contradicted.contains(file.directory());
   }
 
   /** Returns an intact snapshot that ends at this index, or null. Blocks. */

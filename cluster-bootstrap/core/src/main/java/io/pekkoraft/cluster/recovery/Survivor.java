@@ -54,6 +54,10 @@ public final class Survivor implements AutoCloseable {
 
   private static final String NO_COMMANDS = "a witness has no commands";
 
+  private static final String CONTRADICTED =
+      "a majority has contradicted its results, so only its log counts. If its state is the right"
+          + " one, name this directory alone";
+
   private final Path path;
   private final DirectoryStorage files;
   private final LocalNode owner;
@@ -125,6 +129,32 @@ public final class Survivor implements AutoCloseable {
           ? new Part(
               owner, group, incarnation, founded, state, entries, snapshots, former, whole, why)
           : this;
+    }
+
+    boolean isContradicted() {
+      return snapshots.areContradicted(former);
+    }
+
+    /** Returns this part with a defect if a majority has contradicted its state. */
+    Part withoutContradictedState() {
+      return isContradicted()
+          ? new Part(
+              owner,
+              group,
+              incarnation,
+              founded,
+              state,
+              entries,
+              snapshots,
+              former,
+              whole,
+              CONTRADICTED)
+          : this;
+    }
+
+    /** Whether {@link #withoutContradictedState} has excluded this part's snapshots and store. */
+    boolean isStateExcluded() {
+      return CONTRADICTED.equals(defect);
     }
 
     NodeId id() {

@@ -11,13 +11,17 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,6 +115,29 @@ class LostGroupTest {
 
     assertThatThrownBy(() -> new EmptiedGroup("shop", "kv", Map.of("kv", parts)))
         .hasMessageContaining("name only directories of one");
+  }
+
+  @Test
+  void a_contradicted_survivor_gives_its_log_and_its_state_counts_only_if_no_other_is_left()
+      throws IOException {
+    Configuration members = voters("a", "b", "c", "d", "e");
+    Part behind = survivor("a", members, 3);
+    Path snapshots = Files.createDirectories(directory.resolve("group-kv/snapshots"));
+    Files.writeString(snapshots.resolve(StoredVerdict.FILE), "");
+    Part contradicted = survivor("c", members, 5);
+    LogEntry last = contradicted.entries().get(4);
+    SnapshotDescriptor ofStore =
+        new SnapshotDescriptor(last.position(), last.hash(), members, "", 0, "");
+    contradicted.state().apply(new RaftEvent.LogCompacted(ofStore, 1));
+    Function<List<Part>, LostGroup> plan = parts -> LostGroup.of(parts, contradicted.owner());
+
+    assertThat(LostGroup.avoidingContradicted(List.of(contradicted, behind), plan).describe())
+        .anyMatch(
+            line -> line.contains("c has entries to 5") && line.contains("only its log counts"))
+        .anyMatch(line -> line.contains("goes on from the intact entries of c, a, with all 5"))
+        .noneMatch(line -> line.contains("may be wrong"));
+    assertThat(LostGroup.avoidingContradicted(List.of(contradicted), plan).describe())
+        .anyMatch(line -> line.contains("may be wrong: a majority has contradicted"));
   }
 
   private static Part ofSecondGroup(Part part, boolean isSetAside) {
