@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Test;
 
 /** Lets all processes ask the event-sourced singleton during random faults. */
 class InvoicesFaultsTest {
@@ -33,5 +34,20 @@ class InvoicesFaultsTest {
     cluster.await("more invoices", Duration.ofSeconds(60), () -> confirmed.size() > before + 10);
     assertThat(confirmed).doesNotHaveDuplicates();
   }
+
   // docs: end
+
+  @Test
+  void a_seed_repeats_its_run() {
+    assertThat(new InvoicesFaultsTest().traceHash()).isEqualTo(traceHash());
+  }
+
+  private long traceHash() {
+    try (ApplicationCluster cluster = kit.seed(7).start()) {
+      cluster.elapse(Duration.ofSeconds(10));
+      cluster.faults(Duration.ofSeconds(15));
+      assertThat(confirmed).hasSizeGreaterThan(20); // enough for a snapshot
+      return cluster.world().traceHash();
+    }
+  }
 }

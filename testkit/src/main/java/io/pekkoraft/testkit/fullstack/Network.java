@@ -423,7 +423,7 @@ public final class Network {
       world.problem("a message is larger than a frame: " + bytes + " bytes, " + flight.message());
       return;
     }
-    mix(flight);
+    mix(from, flight);
     listeners.forEach(listener -> listener.accept(flight));
     if (holding.test(flight)) {
       held.add(flight);
@@ -443,14 +443,19 @@ public final class Network {
         : from.serializer().frameBytes(ActorPath.fromString(flight.parcel().recipient()));
   }
 
-  private void mix(Flight flight) {
+  private void mix(MachineBoot from, Flight flight) {
     WorldTrace trace = world.trace();
     trace.mix(time.nowNanos());
     trace.mix(flight.from().name() + ">" + flight.to().name() + flight.message().getClass());
-    if (flight.message() instanceof Envelope) {
-      // Only Raft envelopes add their bytes to the hash of the run, because other messages may
-      // contain names that Pekko generates independently of the seed.
-      trace.mix(flight.parcel().bytes());
+    // Only Raft envelopes add their bytes to the hash of the run, because other messages may
+    // contain names that Pekko generates independently of the seed. So do the journal's commands,
+    // which hold the random ids of Pekko's writers, and the real time of snapshots.
+    if (flight.message() instanceof Envelope envelope) {
+      if (from.serializer().isJournal(envelope.header().group().group())) {
+        trace.mix(envelope.message().getClass().getName());
+      } else {
+        trace.mix(flight.parcel().bytes());
+      }
     }
   }
 

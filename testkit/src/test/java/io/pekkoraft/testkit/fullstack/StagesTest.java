@@ -158,13 +158,34 @@ class StagesTest {
   }
 
   @Test
+  void a_message_from_a_real_thread_to_an_actor_that_is_about_to_run_fails_the_test() {
+    Question question = new Question(SECOND, cluster.system("a").ignoreRef());
+    cluster.elapse(SECOND);
+    actors.get(0).tell(question);
+    assertEscapes(system -> onNewThread(() -> actors.get(0).tell(question)));
+  }
+
+  @Test
+  void a_strict_kit_fails_as_soon_as_the_application_creates_a_thread() {
+    ApplicationTestKit kit =
+        ApplicationTestKit.of(system -> new Thread(() -> {}).start()).processes(1);
+    try (ApplicationCluster lenient = kit.start();
+        ApplicationCluster strict = kit.strict().start()) {
+      lenient.elapse(SECOND);
+      assertThatThrownBy(() -> strict.elapse(SECOND)).hasMessageContaining("created a thread");
+    }
+  }
+
+  @Test
   void awaiting_a_stage_that_a_real_thread_completes_fails_the_test() {
     CompletableFuture<String> stage = new CompletableFuture<>();
-    cluster
-        .world()
-        .schedule(1, () -> CompletableFuture.runAsync(() -> stage.complete("real")).join());
+    cluster.world().schedule(1, () -> onNewThread(() -> stage.complete("real")));
     assertThatThrownBy(() -> cluster.await("a stage", LIMIT, stage))
         .hasMessageContaining("a thread outside the simulation");
+  }
+
+  private static void onNewThread(Runnable work) {
+    CompletableFuture.runAsync(work, task -> new Thread(task).start()).join();
   }
 
   private void assertEscapes(Consumer<ActorSystem<?>> application) {

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fullstack.process;
 
+import com.typesafe.config.Config;
 import io.pekkoraft.transport.OutgoingMessage;
 import io.pekkoraft.transport.RemotingCheck;
 import java.util.function.Supplier;
@@ -21,13 +22,25 @@ import org.jspecify.annotations.Nullable;
  * the system's real serializers.
  */
 public final class ParcelSerializer {
+  private static final String JOURNAL_GROUP = "pekko-raft.journal.group";
+
   private final ExtendedActorSystem system;
   private final SimulatedRefProvider provider;
+  private final @Nullable String journal;
   private @Nullable Serialization serialization;
 
   ParcelSerializer(ExtendedActorSystem system, SimulatedRefProvider provider) {
     this.system = system;
     this.provider = provider;
+    Config config = system.settings().config();
+    this.journal = config.hasPath(JOURNAL_GROUP) ? config.getString(JOURNAL_GROUP) : null;
+  }
+
+  /** Returns whether a group is the replicated journal or one of its partitions. */
+  public boolean isJournal(String group) {
+    return journal != null
+        && group.startsWith(journal)
+        && (group.length() == journal.length() || group.charAt(journal.length()) == '-');
   }
 
   public ExtendedActorSystem system() {

@@ -11,20 +11,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * Notices work that leaves one simulation for a real thread. Such work is certain to be noticed
  * when it comes back, with a message, a task or a timer. Virtual time is so fast that a test could
- * end before then, so {@link #check} first waits for the threads that may have such work.
+ * end before then, so {@link #check} first waits for the threads that may have such work. The
+ * creation of a thread is noticed at once, and is an error of the application.
  */
 final class RealThreads {
   private static final String ESCAPED =
       "a process got a message or a task from a thread outside the simulation, so the seed cannot"
-          + " repeat this run. The cause below shows that thread. Start no threads, pass"
-          + " system.executionContext() to supplyAsync and the other ...Async methods of a"
-          + " CompletableFuture, and take delays from system.scheduler()";
+          + " repeat this run. The cause below shows that thread. ";
+
+  private static final String REMEDY =
+      "Start no threads, pass system.executionContext() to supplyAsync and the other ...Async"
+          + " methods of a CompletableFuture, and take delays from system.scheduler()";
 
   private static final String NOT_INSTALLED =
       ". Pekko's ask and its other Java stages have the same effect in this JVM, because the test"
           + " kit could not adapt them: %s. Run the tests with JUnit 5.8 or newer, or call"
           + " VirtualWorld.install() before anything uses Pekko. In sbt, also set Test / fork :="
           + " true";
+
+  private static final List<String> HARMLESS =
+      List.of(
+          "java.util.stream.AbstractTask",
+          "java.util.stream.ForEachOps$ForEachTask",
+          "org.slf4j.",
+          "ch.qos.logback.",
+          "org.apache.logging.");
 
   /** The real time that one simulation waits in all, because a thread may be another test's. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,7 +49,7 @@ final class RealThreads {
         protected Boolean childValue(Boolean parent) {
           MachineBoot creator = MachineBoot.currentOrNull();
           if (creator != null) {
-            creator.time().realThreads().created();
+            creator.time().realThreads().created(creator);
           }
           return parent;
         }
@@ -57,10 +68,25 @@ final class RealThreads {
     CREATIONS.set(true);
   }
 
-  private void created() {
+  private void created(MachineBoot creator) {
+    if (StackWalker.getInstance().walk(frames -> frames.anyMatch(RealThreads::isHarmless))) {
+      return;
+    }
     if (older == null) {
       older = alive();
     }
+    creator.errors().error("the application created a thread", new IllegalStateException(remedy()));
+  }
+
+  /** Recognizes the threads that a JVM creates only once, for all tests, or waits for at once. */
+  private static boolean isHarmless(StackWalker.StackFrame frame) {
+    return frame.getMethodName().equals("<clinit>")
+        || HARMLESS.stream().anyMatch(frame.getClassName()::startsWith);
+  }
+
+  private static String remedy() {
+    Throwable obstacle = Injection.obstacle();
+    return REMEDY + (obstacle == null ? "" : NOT_INSTALLED.formatted(obstacle));
   }
 
   /** Records that the calling thread, which is not the simulation's, has called the simulation. */
@@ -74,9 +100,7 @@ final class RealThreads {
   void checkQuickly() {
     Throwable call = intruder;
     if (call != null) {
-      Throwable obstacle = Injection.obstacle();
-      throw new AssertionError(
-          ESCAPED + (obstacle == null ? "" : NOT_INSTALLED.formatted(obstacle)), call);
+      throw new AssertionError(ESCAPED + remedy(), call);
     }
   }
 

@@ -10,6 +10,7 @@ import org.apache.pekko.dispatch.MessageDispatcher;
 import org.apache.pekko.dispatch.MessageDispatcherConfigurator;
 import org.apache.pekko.dispatch.TaskInvocation;
 import org.apache.pekko.dispatch.sysmsg.SystemMessage;
+import org.apache.pekko.event.Logging;
 import scala.concurrent.duration.Duration;
 
 /**
@@ -51,6 +52,9 @@ public final class WatchedDispatchers extends MessageDispatcherConfigurator {
       if (boot.time().isSimulationThread()) {
         boot.errors().checkSender(receiver.self(), envelope.message());
         boot.machine().world().network().missed().enters(boot.machine(), receiver.self(), envelope);
+      } else if (!boot.isOver() && !(envelope.message() instanceof Logging.LogEvent)) {
+        // A message for an actor that is already scheduled starts no task, so it shows only here.
+        boot.time().realThreads().intruded();
       }
       super.dispatch(receiver, envelope);
     }
