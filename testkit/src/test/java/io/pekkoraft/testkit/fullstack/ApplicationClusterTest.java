@@ -136,6 +136,23 @@ class ApplicationClusterTest {
         });
   }
 
+  @Test
+  void extensions_start_in_one_order_whatever_the_order_of_the_class_path_is() {
+    List<String> usual = extensions("");
+    List<String> reversed = new ArrayList<>();
+    usual.forEach(name -> reversed.add(0, '"' + name + '"'));
+    assertThat(extensions("pekko.library-extensions = " + reversed))
+        .hasSizeGreaterThan(1)
+        .isEqualTo(usual);
+  }
+
+  private static List<String> extensions(String config) {
+    try (ApplicationCluster cluster =
+        ApplicationTestKit.of(system -> {}).processes(1).config(config).start()) {
+      return cluster.system("a").settings().config().getStringList("pekko.library-extensions");
+    }
+  }
+
   private record Question(ActorRef<String> replyTo) {}
 
   /**

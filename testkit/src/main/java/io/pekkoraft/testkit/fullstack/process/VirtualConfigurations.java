@@ -4,8 +4,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueType;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -14,6 +16,16 @@ import java.util.Map;
  */
 public final class VirtualConfigurations {
   private static final String ARTERY = "pekko.remote.artery.";
+
+  /** These lists follow the order of the class path, which differs between build tools. */
+  private static final List<String> EXTENSIONS =
+      List.of("pekko.library-extensions", "pekko.actor.typed.library-extensions");
+
+  /** Pekko's extensions start first, and the typed ones last. Others keep their order. */
+  private static final Comparator<String> EXTENSION_ORDER =
+      Comparator.comparing((String name) -> name.endsWith("LoadTypedExtensions"))
+          .thenComparing(name -> !name.startsWith("org.apache.pekko."))
+          .thenComparing(name -> name.startsWith("org.apache.pekko.") ? name : "");
 
   /**
    * The cached results. They are keyed by the identity of the overrides, because comparing two
@@ -90,6 +102,9 @@ public final class VirtualConfigurations {
     forced.put("pekko-raft.persistence.snapshot-store.storage-provider", storage);
     forced.put("pekko-raft.snapshot-storage-provider", storage);
     forced.put("pekko-raft.node.storage-provider", storage);
+    for (String path : EXTENSIONS) {
+      forced.put(path, config.getStringList(path).stream().sorted(EXTENSION_ORDER).toList());
+    }
     return ConfigFactory.parseMap(forced).withFallback(config).resolve();
   }
 }
