@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Records why a member has stopped applying entries, and what an operator can do about it. This
  * class also decides when to request a snapshot from a peer, so that the member can continue from
  * the peer's state. After a transient I/O error on this host, such as a full disk, the member
- * retries locally instead, because installing a snapshot would fail with the same error.
+ * retries locally instead, because installing a snapshot would fail with the same error. While its
+ * store cannot be read, the member requests a snapshot, but goes on without one if the reads work
+ * again first.
  */
 final class ApplyFailure {
   /**
@@ -72,6 +74,9 @@ final class ApplyFailure {
 
   private boolean isTransient;
   private long retryPauseNanos;
+
+  /** The cause of the failure, if that is a loss of the state. */
+  private @Nullable StateLostException lost;
 
   /**
    * Whether the command itself may have caused the transient error. A command can make the
@@ -126,9 +131,11 @@ final class ApplyFailure {
     return true;
   }
 
-  /** Returns whether it is time to retry after a transient error. */
+  /** Returns whether it is time to retry, after a transient error or damage that has passed. */
   boolean isRetryDue() {
-    return isTransient && node.monotonicNanos() - failedAtNanos >= retryPauseNanos;
+    return isTransient
+        ? node.monotonicNanos() - failedAtNanos >= retryPauseNanos
+        : lost != null && lost.hasPassed();
   }
 
   private long nextRetryPauseNanos() {
@@ -173,15 +180,18 @@ final class ApplyFailure {
     failedAtNanos = node.monotonicNanos();
     threw = failedAtNanos - resumedAtNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
     needsOperator = cause instanceof UnknownVersionException;
-    isTransient = TransientIoException.isCauseOf(cause) && !(cause instanceof StateLostException);
+    lost = cause instanceof StateLostException ofState ? ofState : null;
+    isTransient =
+        lost == null ? TransientIoException.isCauseOf(cause) : lost.mayPass() && isSoleMember();
     if (isTransient) {
       retryPauseNanos = nextRetryPauseNanos();
       mayBeCommand =
           !(index == base
+              || lost != null
               || cause instanceof LocalFailure
               || cause instanceof StoreNotOpenedException);
     }
-    if (cause instanceof StateLostException && index == base) {
+    if (lost != null && index == base) {
       awaitsStateAt = Math.max(1, index);
     }
     String how = index == base ? "the state machine cannot restore its state at that entry: " : "";
@@ -194,6 +204,10 @@ final class ApplyFailure {
                 : how + cause,
             advice(cause, index == base)),
         cause);
+  }
+
+  private boolean isSoleMember() {
+    return node.state().configuration().others(node.self()).isEmpty();
   }
 
   private String advice(Throwable cause, boolean wasRestoring) {
@@ -214,7 +228,7 @@ final class ApplyFailure {
       return "restart this member with a state machine that supports that version";
     }
     if (cause instanceof StateLostException) {
-      return node.state().configuration().others(node.self()).isEmpty()
+      return isSoleMember()
           ? "no other member has the state: put back a store that belongs to this log, or run"
               + " bin/raft recover on the data directory that belongs to this store"
           : "this member waits for a snapshot from another member";
@@ -271,6 +285,7 @@ final class ApplyFailure {
     awaitsStateAt = 0;
     needsOperator = false;
     isTransient = false;
+    lost = null;
     resumedAtNanos = node.monotonicNanos();
     if (stopped != null) {
       stopped = null;

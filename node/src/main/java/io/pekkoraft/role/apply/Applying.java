@@ -128,8 +128,8 @@ public final class Applying {
    */
   private @Nullable UnprovenStoreException unproven;
 
-  /** Describes damage to the store that has not stopped this member; empty if there is none. */
-  private String damage = "";
+  /** Damage to the store that has not stopped this member, or null. */
+  private @Nullable StateLostException damage;
 
   private long damagedAt;
 
@@ -192,13 +192,14 @@ public final class Applying {
    * snapshots then.
    */
   public boolean isDamaged() {
-    return !damage.isEmpty() && !failure.exists();
+    return damage != null && !failure.exists();
   }
 
   /** Describes the damage to the store, or returns an empty string. */
   public String damage() {
-    return isDamaged()
-        ? damage + " This member keeps running until another member can send a snapshot"
+    return damage != null && isDamaged()
+        ? damage.getMessage()
+            + " This member keeps running until another member can send a snapshot"
         : "";
   }
 
@@ -209,8 +210,8 @@ public final class Applying {
    * because the stores of all members may be damaged, and the whole group would then stop.
    */
   public void stateIsOffered() {
-    if (isDamaged()) {
-      threw(handed, new StateLostException(damage));
+    if (damage != null && isDamaged()) {
+      threw(handed, damage);
     }
   }
 
@@ -305,7 +306,7 @@ public final class Applying {
     aheadBytes = 0;
     refused = index;
     unproven = null;
-    damage = "";
+    damage = null;
     failure.restored(index);
   }
 
@@ -377,10 +378,10 @@ public final class Applying {
     if (index < base) {
       return;
     }
-    if (cause instanceof DamageFoundException) {
-      damage = String.valueOf(cause.getMessage());
+    if (cause instanceof DamageFoundException found) {
+      damage = found.damage();
       damagedAt = index;
-      node.observer().alarm(damage);
+      node.observer().alarm(String.valueOf(found.getMessage()));
       return;
     }
     if (cause instanceof UnprovenStoreException store) {
@@ -538,6 +539,9 @@ public final class Applying {
 
   /** Retries postponed work. Called after each message. */
   public void check() {
+    if (damage != null && damage.hasPassed()) {
+      damage = null;
+    }
     if (failure.isRetryDue()) {
       restoreOwn();
       advance();
