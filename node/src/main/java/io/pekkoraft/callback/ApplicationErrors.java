@@ -1,5 +1,6 @@
 package io.pekkoraft.callback;
 
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,12 @@ public final class ApplicationErrors {
      * @param what a sentence without a full stop, such as "the handler of Book threw"
      */
     void error(String what, Throwable thrown);
+
+    /**
+     * Receives each request to a replicated state, so that a report can show what has led to an
+     * error.
+     */
+    default void requested(Object request, CompletionStage<?> reply) {}
   }
 
   private static final Listener NOBODY = (what, thrown) -> {};

@@ -71,9 +71,16 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     } catch (IllegalArgumentException e) {
       return rejected(type, e);
     }
-    return versions
-        .thenSend(RequestLayout.versionOf(bytes), timeout, left -> send.apply(bytes, left))
-        .thenApply(outcome -> this.<R>replyToCommand(type, outcome));
+    return told(
+        command,
+        versions
+            .thenSend(RequestLayout.versionOf(bytes), timeout, left -> send.apply(bytes, left))
+            .thenApply(outcome -> this.<R>replyToCommand(type, outcome)));
+  }
+
+  private <R> CompletionStage<R> told(Object request, CompletionStage<R> reply) {
+    errors.requested(request, reply);
+    return reply;
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // the command names the type
@@ -98,12 +105,12 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     } catch (UnserializableException e) {
       return rejected(type, e);
     }
-    return read(type, RequestLayout.query(value), consistency);
+    return told(query, read(type, RequestLayout.query(value), consistency));
   }
 
   @Override
   public CompletionStage<S> state(ReadConsistency consistency) {
-    return read(Query.class, RequestLayout.wholeState(), consistency);
+    return told("for the state", read(Query.class, RequestLayout.wholeState(), consistency));
   }
 
   private <R> CompletionStage<R> read(Class<?> type, byte[] query, ReadConsistency consistency) {

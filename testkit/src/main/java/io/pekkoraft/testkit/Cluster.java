@@ -420,9 +420,7 @@ public final class Cluster extends MessagesInHand {
    * @throws io.pekkoraft.api.RaftRequestException if the command gets no reply
    */
   public <R> R ask(String member, Command<R> command) {
-    CompletableFuture<R> reply = anyRef(member).ask(command).toCompletableFuture();
-    simulation.story().request(() -> "ask " + command + " through " + member, reply);
-    return await(reply);
+    return await(anyRef(member).ask(command));
   }
 
   /**
@@ -432,9 +430,7 @@ public final class Cluster extends MessagesInHand {
    * @throws io.pekkoraft.api.RaftRequestException if the query gets no reply
    */
   public <R> R read(String member, Query<R> query) {
-    CompletableFuture<R> reply = anyRef(member).read(query).toCompletableFuture();
-    simulation.story().request(() -> "read " + query + " through " + member, reply);
-    return await(reply);
+    return await(anyRef(member).read(query));
   }
 
   /**

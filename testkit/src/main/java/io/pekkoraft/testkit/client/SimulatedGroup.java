@@ -301,7 +301,21 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
 
   /** Returns the listener for the errors of this member's handles. */
   ApplicationErrors.Listener errors() {
-    return simulation.oversights();
+    return new ApplicationErrors.Listener() {
+      @Override
+      public void error(String what, Throwable thrown) {
+        simulation.oversights().error(what, thrown);
+      }
+
+      @Override
+      public void requested(Object request, CompletionStage<?> reply) {
+        simulation
+            .story()
+            .request(
+                () -> "ask " + request + " through " + node.id().value(),
+                reply.toCompletableFuture());
+      }
+    };
   }
 
   /** Returns a scheduler that runs this member's clients on virtual time. */

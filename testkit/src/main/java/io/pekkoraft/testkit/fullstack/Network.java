@@ -350,6 +350,7 @@ public final class Network {
     if (message.getClass().getPackage() == Transport.class.getPackage()) {
       sendLookup(from, to, parcel);
     } else {
+      world.requests().sends(from.machine().name(), to.name(), parcel.recipient(), message, sender);
       send(from, new Flight(++sent, from.machine(), to, message, parcel, null));
     }
   }

@@ -29,7 +29,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * The base of {@link RaftExtension} and {@link ApplicationExtension}. It passes a new cluster to
  * each test, or to each seed of a test.
  */
-class ClusterExtension
+class ClusterExtension extends TempDirParameters
     implements ParameterResolver,
         TestExecutionExceptionHandler,
         AfterTestExecutionCallback,

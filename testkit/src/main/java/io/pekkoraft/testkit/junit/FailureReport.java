@@ -131,16 +131,16 @@ final class FailureReport {
    * the same assertion in the same line of the test. The values in their messages may differ.
    */
   String kindOf(Throwable failure) {
+    String cause = failure.getCause() == null ? "" : origin(failure.getCause());
     if (failure instanceof InvariantViolation violation) {
       boolean wait = String.valueOf(violation.getMessage()).contains(Story.WAITED);
       return violation.invariant().replaceAll("\\b(\\d+|[a-z])\\b", "")
-          + (wait ? linesOfTest(failure) : "");
+          + (wait ? linesOfTest(failure) : cause);
     }
     if (failure instanceof MultipleFailuresError several && several.hasFailures()) {
       return kindOf(several.getFailures().get(0));
     }
-    Throwable cause = failure.getCause();
-    return origin(failure) + linesOfTest(failure) + (cause == null ? "" : origin(cause));
+    return origin(failure) + linesOfTest(failure) + cause;
   }
 
   /**

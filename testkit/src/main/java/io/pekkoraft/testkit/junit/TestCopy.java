@@ -167,6 +167,7 @@ final class TestCopy {
     attempt(
         run,
         () -> {
+          TempDirParameters.empty(context);
           for (Object original : originals) {
             copy(original);
           }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,53 @@ class ShrunkFaultsTest {
       cluster.every(Duration.ofMillis(50), () -> cluster.propose(leader));
       cluster.await("nothing", Duration.ofSeconds(5), () -> false);
     }
+  }
+
+  /** An application that loses money if the process c ends in one fifth of each second. */
+  static class Transfers {
+    private int underWay;
+    private boolean open = true;
+
+    final ApplicationTestKit kit =
+        ApplicationTestKit.of(
+            system -> {
+              if (system.address().host().contains("c")) {
+                after(system, 800, () -> transfer(system));
+              }
+            });
+
+    private static void after(ActorSystem<?> system, long millis, Runnable action) {
+      system.scheduler().scheduleOnce(Duration.ofMillis(millis), action, system.executionContext());
+    }
+
+    private void transfer(ActorSystem<?> system) {
+      if (open) {
+        underWay++;
+        after(system, 200, () -> underWay--);
+        after(system, 1_000, () -> transfer(system));
+      }
+    }
+
+    @ApplicationTest
+    void loses_nothing(ApplicationCluster cluster) {
+      cluster.faults(SHORT.multipliedBy(2));
+      open = false;
+      cluster.elapse(Duration.ofSeconds(1));
+      assertThat(underWay).isZero();
+    }
+  }
+
+  @Test
+  void a_crash_at_the_right_moment_is_shrunk_to_one_step_with_round_times() {
+    Throwable failure =
+        RunByJUnit.run(
+                Transfers.class, "loses_nothing", "raft.seeds", "12", ApplicationCluster.class)
+            .getFailures()
+            .get(0)
+            .getException();
+    String report = String.valueOf(failure.getSuppressed()[0].getMessage());
+    assertThat(report.split("\"\"\"", -1)[1].strip())
+        .matches("at \\d+(\\.\\d)? s( for \\d+ s)?: (crash|lose-power|terminate) \\w+");
   }
 
   private static void failWithAndWithoutFaults(Cluster cluster) {

@@ -1,11 +1,13 @@
 package io.pekkoraft.testkit.fullstack.process;
 
 import io.pekkoraft.callback.ApplicationErrors;
+import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.search.Oversights;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.Actor;
 import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorPath;
@@ -67,6 +69,17 @@ public final class ProcessErrors implements ApplicationErrors.Listener {
   public void error(String what, Throwable thrown) {
     if (!boot.isOver() && boot.time().isSimulationThread()) {
       oversights().error("in " + boot.machine().name() + ", " + what, thrown);
+    }
+  }
+
+  @Override
+  public void requested(Object request, CompletionStage<?> reply) {
+    if (boot.time().isSimulationThread()) {
+      Machine machine = boot.machine();
+      machine
+          .world()
+          .story()
+          .request(() -> machine.name() + " asks " + request, reply.toCompletableFuture());
     }
   }
 

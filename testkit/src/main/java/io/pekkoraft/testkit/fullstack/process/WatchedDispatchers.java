@@ -52,6 +52,10 @@ public final class WatchedDispatchers extends MessageDispatcherConfigurator {
       if (boot.time().isSimulationThread()) {
         boot.errors().checkSender(receiver.self(), envelope.message());
         boot.machine().world().network().missed().enters(boot.machine(), receiver.self(), envelope);
+        boot.machine()
+            .world()
+            .requests()
+            .asks(boot.machine().name(), envelope.message(), envelope.sender());
       } else if (!boot.isOver() && !(envelope.message() instanceof Logging.LogEvent)) {
         // A message for an actor that is already scheduled starts no task, so it shows only here.
         boot.time().realThreads().intruded();

@@ -6,6 +6,7 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.testkit.fullstack.Flight;
 import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;
+import io.pekkoraft.testkit.fullstack.process.UserRequests;
 import io.pekkoraft.testkit.fullstack.recording.MachineRow.Instance;
 import io.pekkoraft.testkit.picture.MemberRow;
 import io.pekkoraft.testkit.picture.Recording;

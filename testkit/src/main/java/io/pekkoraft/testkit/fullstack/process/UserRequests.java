@@ -1,4 +1,4 @@
-package io.pekkoraft.testkit.fullstack.recording;
+package io.pekkoraft.testkit.fullstack.process;
 
 import io.pekkoraft.testkit.search.Story;
 import java.lang.reflect.Field;
@@ -56,7 +56,7 @@ public final class UserRequests {
   }
 
   /** Returns whether a class belongs to pekko-raft or Pekko, and not to the application. */
-  static boolean isOfLibrary(Class<?> type) {
+  public static boolean isOfLibrary(Class<?> type) {
     String name = type.getName();
     return name.startsWith("io.pekkoraft.") || name.startsWith("org.apache.pekko.");
   }
