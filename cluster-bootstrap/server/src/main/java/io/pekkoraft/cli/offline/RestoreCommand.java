@@ -1,5 +1,6 @@
 package io.pekkoraft.cli.offline;
 
+import io.pekkoraft.cli.command.SignalGuard;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.log.NodeId;
@@ -72,10 +73,12 @@ public final class RestoreCommand extends RebuildCommand {
     Optional<Path> kept = BackedUpGroups.kept(into);
     console.during(
         () -> "writing " + into,
-        () -> {
-          found.restore(node, cluster, into, replace, new SecureRandom()::nextLong);
-          return into;
-        });
+        () ->
+            SignalGuard.writing(
+                () -> {
+                  found.restore(node, cluster, into, replace, new SecureRandom()::nextLong);
+                  return into;
+                }));
     kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
     boolean repairs = !groups.isEmpty() && kept.isPresent();
     if (repairs) {
