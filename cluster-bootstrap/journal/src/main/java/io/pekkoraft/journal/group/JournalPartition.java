@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.group;
 
+import io.pekkoraft.time.Termination;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
@@ -297,7 +298,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   private @Nullable LocalMember startMember(DataDirectory data) {
     // These callbacks run in reverse order, so the store is closed before the directory is
     // unlocked.
-    here.system().classicSystem().registerOnTermination(this::closeStore);
+    Termination.release(here.system(), this::closeStore);
     NodeObservers.startsEarly(here.system(), name());
     if (isPlaced()) {
       startPeriodicTasks();
@@ -344,8 +345,13 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     GroupPolicy policy = isPlaced() ? GroupPolicy.PLACED_PARTITION : GroupPolicy.PARTITION;
     JournalMachine machine =
         new JournalMachine(store, settings.partitioning().count(), policy, allowedVersion);
-    LocalMember member =
-        groups.start(options.apply(RaftGroupSetup.of(name(), machine)), earlierBackup);
+    LocalMember member;
+    try {
+      member = groups.start(options.apply(RaftGroupSetup.of(name(), machine)), earlierBackup);
+    } catch (RuntimeException failed) {
+      store.close(); // a termination can fail the start after the member has opened the store
+      throw failed;
+    }
     member.setProblemSource(ProjectionWatch.of(here.system())::remark);
     hosted = new Hosted(member, store);
     return member;
