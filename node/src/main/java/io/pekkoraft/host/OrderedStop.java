@@ -22,22 +22,15 @@ import org.jspecify.annotations.Nullable;
 final class OrderedStop {
   private final ActorSystem<?> system;
   private final RequestQueue requestQueue;
-  private final Runnable stopActor;
   private final CompletableFuture<Done> ended;
   private @Nullable CompletionStage<Done> answer;
 
   /**
-   * @param stopActor stops the member's actor and its children
-   * @param ended completes when these actors have stopped, for any reason
+   * @param ended completes when the member's actor and its children have stopped, for any reason
    */
-  OrderedStop(
-      ActorSystem<?> system,
-      RequestQueue requestQueue,
-      Runnable stopActor,
-      CompletableFuture<Done> ended) {
+  OrderedStop(ActorSystem<?> system, RequestQueue requestQueue, CompletableFuture<Done> ended) {
     this.system = system;
     this.requestQueue = requestQueue;
-    this.stopActor = stopActor;
     this.ended = ended;
   }
 
@@ -58,7 +51,6 @@ final class OrderedStop {
       group
           .transferLeadership(null, quarter.multipliedBy(2))
           .thenCompose(transferred -> drained(quarter))
-          .thenRun(stopActor)
           // A guardian that runs its termination hooks ignores requests to stop its children.
           .thenRun(((InternalActorRef) Adapter.toClassic(actor))::stop);
     }

@@ -221,11 +221,7 @@ public final class RaftNode {
           new LastStatus(initialStatus(settings), time::monotonicNanos, cleanup.ended()::isDone),
           cleanup.leadership(),
           listeners,
-          new OrderedStop(
-              system,
-              requestQueue,
-              () -> Adapter.toClassic(system).stop(Adapter.toClassic(node)),
-              cleanup.ended()),
+          new OrderedStop(system, requestQueue, cleanup.ended()),
           book,
           new Backups(system, settings.group(), files));
     } catch (RuntimeException | Error failed) {

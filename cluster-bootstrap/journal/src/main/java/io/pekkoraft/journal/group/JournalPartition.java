@@ -1,6 +1,5 @@
 package io.pekkoraft.journal.group;
 
-import io.pekkoraft.time.Termination;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
@@ -38,6 +37,7 @@ import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.Termination;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.pekkoraft.cli.offline;
 
-import io.pekkoraft.cli.command.SignalGuard;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.SignalGuard;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.log.NodeId;
 import java.io.IOException;
