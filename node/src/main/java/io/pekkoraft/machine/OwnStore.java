@@ -93,7 +93,7 @@ final class OwnStore {
       throw new IOException(
           "the state machine's store belongs to the group %s, not to %s: give each member of each"
                   .formatted(found.group(), group)
-              + " group a store of its own, or empty this one");
+              + " group a store of its own, or move this one aside");
     }
     if (!found.group().equals(group) && (found.index() != index || found.hash() != hash)) {
       throw new UnprovenStoreException(found.group(), found.index(), found.hash());
