@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.machine.ResultHashes;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A member is <em>outvoted</em> when its state differs from the state on which a majority of the
@@ -179,6 +181,37 @@ class OutvotingTest {
     cluster.awaitConverged();
 
     assertThat(machine(c).state).isZero();
+  }
+
+  /** The outvoted member wins the election because the newcomer lacks the last entries. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_outvoted_leader_turns_to_a_newcomer_if_its_majority_cannot_take_over(boolean oldOneLags) {
+    lead(a);
+    compareStates(0, 0, 1);
+    String d = cluster.join();
+    cluster.awaitChanged(cluster.changeMembers(a, a, c, d));
+    cluster.crash(b);
+    if (oldOneLags) {
+      cluster.transfer(a, d);
+      cluster.elapse(Duration.ofSeconds(2));
+      cluster.crash(a);
+      writeBlock();
+      cluster.crash(d);
+      cluster.start(a);
+      cluster.awaitRole(c, RaftStatus.Role.LEADER, 20_000);
+      cluster.start(d);
+    } else {
+      cluster.isolate(d);
+      cluster.call(a, new byte[1]);
+      cluster.crash(a);
+      cluster.heal();
+    }
+    cluster.elapse(Duration.ofSeconds(20));
+
+    assertThat(cluster.leader()).isIn(a, d);
+    cluster.call(d, new byte[1]);
+    assertThat(cluster.status(c).reason()).contains(ResultHashes.OUTVOTED);
   }
 
   @Test

@@ -147,7 +147,8 @@ public final class ResultVote {
    * follower with different results is not trusted as long as a majority may still agree with this
    * leader. This holds even before this leader has a verdict, because an earlier leader may already
    * have found that follower outvoted. An outvoted leader trusts the majority that has outvoted it,
-   * or any follower if none of that majority votes any longer.
+   * or any follower if none of that majority can take over. It accepts no commands, so the group
+   * would otherwise stand still.
    */
   public boolean isTrusted(Progress follower) {
     if (!results.isOutvoted()) {
@@ -155,7 +156,12 @@ public final class ResultVote {
     }
     List<NodeId> majority = againstLeader.isEmpty() ? results.outvotedBy() : againstLeader;
     return majority.contains(follower.follower)
-        || voters(other -> majority.contains(other.follower)).findAny().isEmpty();
+        || voters(this::isAvailable).noneMatch(majority::contains);
+  }
+
+  private boolean isAvailable(Progress follower) {
+    return follower.delivery() == null
+        && follower.quietNanos(node.monotonicNanos()) < node.settings().electionTimeoutNanos();
   }
 
   public boolean isLeaderOutvoted() {
