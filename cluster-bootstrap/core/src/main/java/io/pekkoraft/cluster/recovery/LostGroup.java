@@ -190,12 +190,24 @@ public final class LostGroup {
   /**
    * Returns whether the survivors can elect a leader, so that no recovery is needed. A surviving
    * majority is not enough: a witness cannot lead, and does not vote for a candidate whose log is
-   * behind its own.
+   * behind its own. A contradicted member leads only to hand over.
    */
   public boolean canElect() {
-    return usableMembers(members)
-        .filter(part -> members.isVoter(part.id()) && !members.isWitness(part.id()))
+    return fullVoters()
+        .filter(candidate -> !candidate.isContradicted() || hasSuccessor(candidate))
         .anyMatch(candidate -> members.isMajority(voter -> votesFor(voter, candidate)));
+  }
+
+  private Stream<Part> fullVoters() {
+    return usableMembers(members)
+        .filter(part -> members.isVoter(part.id()) && !members.isWitness(part.id()));
+  }
+
+  /** A contradicted member gives no snapshot, so its successor must catch up from the log. */
+  private boolean hasSuccessor(Part contradicted) {
+    long snapshotIndex = contradicted.state().snapshotIndex();
+    return fullVoters()
+        .anyMatch(other -> !other.isContradicted() && other.last().index() >= snapshotIndex);
   }
 
   private boolean votesFor(NodeId voter, Part candidate) {

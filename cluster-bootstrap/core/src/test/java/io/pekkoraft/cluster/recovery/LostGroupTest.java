@@ -140,6 +140,27 @@ class LostGroupTest {
         .anyMatch(line -> line.contains("may be wrong: a majority has contradicted"));
   }
 
+  @Test
+  void a_contradicted_leader_does_not_make_a_recovery_needless_unless_it_can_hand_over()
+      throws IOException {
+    Configuration members = voters("a", "b", "c");
+    Part behind = survivor("a", members, 3);
+    Path snapshots = Files.createDirectories(directory.resolve("group-kv/snapshots"));
+    Files.writeString(snapshots.resolve(StoredVerdict.FILE), "");
+    Part sole = survivor("c", voters("c"), 5);
+    Part contradicted = survivor("c", members, 5);
+    List<Part> both = List.of(behind, contradicted);
+
+    assertThat(LostGroup.of(List.of(sole), sole.owner()).canElect()).isFalse();
+    assertThat(LostGroup.of(both, behind.owner()).canElect()).isTrue();
+
+    LogEntry last = contradicted.entries().get(4);
+    SnapshotDescriptor snapshot =
+        new SnapshotDescriptor(last.position(), last.hash(), members, "", 0, "");
+    contradicted.state().apply(new RaftEvent.LogCompacted(snapshot, 6));
+    assertThat(LostGroup.of(both, behind.owner()).canElect()).isFalse();
+  }
+
   private static Part ofSecondGroup(Part part, boolean isSetAside) {
     return new Part(
         part.owner(),
