@@ -60,7 +60,9 @@ final class ShutdownOrder {
         () -> {
           TerminationHook.register(
               system, () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
-          return CompletableFuture.completedFuture(Done.done());
+          // A leadership may have returned. The hook is too late for it: Artery closes then, and
+          // the JVM may exit first if an actor hangs or terminate-actor-system is off.
+          return transferAll(GroupLogs.of(system), ending.groups(), stop.dividedBy(2));
         });
   }
 
