@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
 public final class Server {
   private static final String LOGGING = "logback.configurationFile";
   private static final int UNEXPECTED = 1;
+
+  /** How long a signal waits for a start to finish. A start can hang, for example on its disk. */
+  private static final long START_PATIENCE_SECONDS = 10;
 
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
 
@@ -57,10 +61,13 @@ public final class Server {
     }
   }
 
-  /** Starts the node. A signal during the start stops the node as soon as it has started. */
+  /**
+   * Starts the node. A signal during the start stops the node as soon as it has started, or ends
+   * the process if that takes too long.
+   */
   private void start(ServerCommand options) {
     CompletableFuture<Optional<RunningNode>> started = new CompletableFuture<>();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started.join()), "stop"));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started), "stop"));
     try {
       logVersion();
       ServerConfiguration configuration =
@@ -130,8 +137,11 @@ public final class Server {
    * The shutdown hook. Halts the JVM explicitly, because a signal would otherwise give a non-zero
    * exit code for a requested stop.
    */
-  private void stop(Optional<RunningNode> node) {
-    node.ifPresent(RunningNode::stop);
+  private void stop(CompletableFuture<Optional<RunningNode>> started) {
+    started
+        .completeOnTimeout(Optional.empty(), START_PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .join()
+        .ifPresent(RunningNode::stop);
     Runtime.getRuntime().halt(ended.getNow(0));
   }
 

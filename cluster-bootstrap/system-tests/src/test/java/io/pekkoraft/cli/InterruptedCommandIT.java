@@ -5,21 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.cluster.Counter;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.Systems;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends SIGTERM to commands that are halfway through their work. */
+/**
+ * Sends SIGTERM to commands that are halfway through their work. The extended tests need only time,
+ * and {@code .ci/extended processes} runs them.
+ */
 @Tag("slow")
 class InterruptedCommandIT {
   private static final int TERMINATED = 143;
@@ -27,9 +31,18 @@ class InterruptedCommandIT {
   @TempDir Path backups;
   @TempDir Path data;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"monday.backup", "."})
-  void a_backup_of_the_server_leaves_no_file(String target) {
+  @Test
+  void a_backup_of_the_server_leaves_no_file() {
+    interruptBackupInto("monday.backup");
+  }
+
+  @Tag("extended")
+  @Test
+  void a_backup_of_the_server_leaves_no_set() {
+    interruptBackupInto(".");
+  }
+
+  private void interruptBackupInto(String target) {
     try (MockNodes nodes = new MockNodes("a")) {
       nodes.on("GET /backup", MockNodes.STALL);
       try (RunningProgram backup =
@@ -50,6 +63,7 @@ class InterruptedCommandIT {
   }
 
   /** With {@code --stale}, a group that does not answer would keep its previous backup. */
+  @Tag("extended")
   @Test
   void a_backup_of_an_application_leaves_no_set() {
     CompletableFuture<Boolean> hasStarted = new CompletableFuture<>();
@@ -89,15 +103,44 @@ class InterruptedCommandIT {
     }
   }
 
+  @Tag("extended")
   @Test
   void a_server_that_is_still_starting_stops_as_requested() throws IOException {
+    stopServerAt("starts on Java", "");
+  }
+
+  @Tag("extended")
+  @Test
+  void a_server_whose_start_hangs_stops_as_requested() throws IOException {
+    stopServerAt(
+        HangingDisk.HANGS,
+        "pekko-raft.node.storage-provider = \"" + HangingDisk.class.getName() + '"');
+  }
+
+  /** A disk that never answers. */
+  public static final class HangingDisk implements StorageProvider {
+    static final String HANGS = "the disk hangs";
+
+    @Override
+    public Storage open(Path directory) {
+      System.out.println(HANGS);
+      return new CompletableFuture<Storage>().join();
+    }
+
+    @Override
+    public List<String> directories(Path directory) {
+      return List.of();
+    }
+  }
+
+  private void stopServerAt(String output, String more) throws IOException {
     try (Systems ports = new Systems(data, "a", "http")) {
       String settings =
           "pekko-raft.node { id = a, data-dir = \"%s\", http.port = %d }\n%s"
               .formatted(ports.data("a"), ports.port("http"), ports.members("a"));
-      Path file = Files.writeString(data.resolve("node.conf"), settings);
+      Path file = Files.writeString(data.resolve("node.conf"), settings + more);
       try (RunningProgram server = Tool.start(RaftCommand.class, "server", "--config", file)) {
-        server.awaitOutput("starts on Java");
+        server.awaitOutput(output);
         server.terminate();
         assertThat(server.awaitEnd()).as(server.output()).isZero();
       }
