@@ -42,7 +42,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An actor system may terminate at any moment. All stages then end, and nothing stays open. */
+/**
+ * An actor system may terminate at any moment. All stages then end, and nothing stays open. The
+ * extended tests need only time, and {@code .ci/extended processes} runs them.
+ */
 @Tag("slow")
 @ExtendWith(QuietLog.class)
 class TerminationIT {
@@ -72,6 +75,7 @@ class TerminationIT {
 
   private record Caller(String name, PublicCalls calls, List<Object> used, List<Object> closed) {}
 
+  @Tag("extended")
   @ParameterizedTest(name = "with a coordinated shutdown: {0}")
   @ValueSource(booleans = {true, false})
   void every_stage_of_the_public_api_ends(boolean isOrderly) throws Exception {
@@ -167,6 +171,7 @@ class TerminationIT {
         .toList();
   }
 
+  @Tag("extended")
   @Test
   void a_termination_at_each_access_of_a_start_to_its_files_leaves_nothing_open()
       throws IOException {
