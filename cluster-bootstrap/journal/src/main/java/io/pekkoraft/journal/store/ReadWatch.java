@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +58,21 @@ public final class ReadWatch {
     return present == null || present.isReadable ? null : present.damage;
   }
 
+  /** Waits until the watched file counts as damaged or its watch ends, and returns which. */
+  boolean awaitDamage() {
+    WatchedFile present = watched;
+    return present != null && present.isDamaged.join();
+  }
+
+  /**
+   * Returns whether the last watched file could be read at once. If RocksDB's reads still fail, its
+   * own file descriptors may be at fault, as after an outage of a network file system.
+   */
+  boolean foundNothing() {
+    WatchedFile present = watched;
+    return present != null && present.isReadable && !present.hasFailed;
+  }
+
   /** Ends the watch and its thread, because the store's files are no longer used. */
   public synchronized void forget() {
     WatchedFile present = watched;
@@ -70,7 +86,9 @@ public final class ReadWatch {
     private final Thread thread = new Thread(this::watch, "pekko-raft-journal-reread");
     private final Path store;
     private final Path file;
+    private final CompletableFuture<Boolean> isDamaged = new CompletableFuture<>();
     private long offset;
+    private volatile boolean hasFailed;
     private volatile boolean isReadable;
     private volatile @Nullable IOException damage;
 
@@ -87,11 +105,13 @@ public final class ReadWatch {
         } catch (UnreadableBlockException lasting) {
           if (damage == null) {
             damage = new UnreadableFileException(this, lasting);
+            isDamaged.complete(true);
           }
         } catch (IOException outage) {
           LockSupport.parkNanos(pause.toNanos());
         }
       }
+      isDamaged.complete(false);
       if (isReadable && damage != null) {
         LOG.warn("The journal's store in {} is not damaged after all: its reads work again", store);
       }
@@ -106,6 +126,9 @@ public final class ReadWatch {
         }
       } catch (FileSystemException notOpened) {
         // A rollback or a compaction has removed the file, or the error is not one of reading.
+      } catch (IOException failed) {
+        hasFailed = true;
+        throw failed;
       }
       return 0;
     }

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -277,15 +276,14 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   private <T> T call(NativeCall<T> call) {
-    return Objects.requireNonNull(callOrNull(call, StoreException::new));
+    return Objects.requireNonNull(callOrNull(call, false));
   }
 
   private <T> @Nullable T read(NativeCall<T> call) {
-    return callOrNull(call, StoreException::ofRead);
+    return callOrNull(call, true);
   }
 
-  private <T> @Nullable T callOrNull(
-      NativeCall<T> call, Function<IOException, StoreException> failure) {
+  private <T> @Nullable T callOrNull(NativeCall<T> call, boolean onlyReads) {
     lock.readLock().lock();
     try {
       if (closed) {
@@ -296,10 +294,19 @@ final class RocksDatabase implements AutoCloseable {
       if (closed) {
         throw StoreErrors.closed(store);
       }
-      throw failure.apply(noteFailure(e));
+      boolean needsRollback = !onlyReads || queryNeedsRollback(e, reads);
+      throw new StoreException(noteFailure(e), needsRollback);
     } finally {
       lock.readLock().unlock();
     }
+  }
+
+  /**
+   * A failed read is left to the watch, unless the watch could not repeat the previous failure. In
+   * all other cases only a rollback helps, which opens the files again and finds missing ones.
+   */
+  static boolean queryNeedsRollback(RocksDBException e, ReadWatch reads) {
+    return !FAILED_READ.matcher(String.valueOf(e.getMessage())).find() || reads.foundNothing();
   }
 
   /** Converts a failure to a descriptive exception, and records it if it indicates corruption. */

@@ -322,7 +322,7 @@ public final class RocksStore implements OrderedStore {
 
   @Override
   public CompletionStage<Void> verify() {
-    return checks.request(() -> TableCheck.run(working, directory.resolve(WORK)));
+    return checks.request(() -> TableCheck.run(working, directory.resolve(WORK), reads));
   }
 
   @Override

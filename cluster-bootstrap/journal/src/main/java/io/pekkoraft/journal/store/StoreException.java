@@ -18,14 +18,9 @@ public final class StoreException extends RuntimeException implements LocalFailu
     this(cause, true);
   }
 
-  private StoreException(IOException cause, boolean needsRollback) {
+  StoreException(IOException cause, boolean needsRollback) {
     super(cause.getMessage(), cause);
     this.needsRollback = needsRollback;
-  }
-
-  /** The failure of a lookup or a scan, which leaves the store as it was. */
-  static StoreException ofRead(IOException cause) {
-    return new StoreException(cause, false);
   }
 
   @Override

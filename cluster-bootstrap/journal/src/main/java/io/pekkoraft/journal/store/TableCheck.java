@@ -21,7 +21,7 @@ final class TableCheck {
   private TableCheck() {}
 
   /** Checks a database's tables, and stops early if the database is closed or damage is found. */
-  static void run(RocksDatabase database, Path directory) throws IOException {
+  static void run(RocksDatabase database, Path directory, ReadWatch reads) throws IOException {
     List<LiveFileMetaData> tables;
     try {
       tables = database.tables();
@@ -29,7 +29,7 @@ final class TableCheck {
       return;
     }
     for (LiveFileMetaData table : tables) {
-      if (database.isClosed() || database.damage() != null) {
+      if (database.isClosed() || database.damage() != null || reads.damage() != null) {
         return;
       }
       Path file = Path.of(directory.toString(), table.fileName());
@@ -39,7 +39,7 @@ final class TableCheck {
         // A compaction or a rollback may have removed the file.
         if (Files.exists(file) && !database.isClosed()) {
           IOException failure = database.noteFailure(e);
-          if (database.damage() == null) {
+          if (database.damage() == null && !reads.awaitDamage()) {
             throw failure;
           }
         }

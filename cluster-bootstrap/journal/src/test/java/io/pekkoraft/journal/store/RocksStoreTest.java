@@ -11,6 +11,7 @@ import static io.pekkoraft.journal.store.Stores.putAll;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.machine.PassingDamage;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 
 @Tag("slow")
@@ -95,6 +97,71 @@ class RocksStoreTest {
 
     Waiting.await("the end of the damage").until(((PassingDamage) damage)::hasPassed);
     assertThat(reads.damage()).isNull();
+  }
+
+  @Test
+  void a_failed_query_needs_a_rollback_if_only_rocksdb_cannot_read_the_file() throws IOException {
+    Path table = Files.createDirectory(directory.resolve("1.sst"));
+    RocksDBException failedRead =
+        catchThrowableOfType(RocksDBException.class, () -> TableCheck.verify(table));
+    ReadWatch reads = new ReadWatch(Duration.ofMillis(1));
+    assertThat(RocksDatabase.queryNeedsRollback(failedRead, reads)).isFalse();
+
+    reads.failed(directory, table, failedRead);
+    assertThat(reads.awaitDamage()).isTrue();
+    assertThat(RocksDatabase.queryNeedsRollback(failedRead, reads)).isFalse();
+    Files.delete(table);
+    Files.write(table, KEY);
+    Waiting.await("the end of the damage").until(() -> reads.damage() == null);
+    assertThat(RocksDatabase.queryNeedsRollback(failedRead, reads)).isFalse();
+
+    reads.failed(directory, table, failedRead);
+    assertThat(reads.awaitDamage()).isFalse();
+    assertThat(RocksDatabase.queryNeedsRollback(failedRead, reads)).isTrue();
+  }
+
+  @Test
+  void a_failed_query_needs_a_rollback_if_a_table_is_missing(@TempDir Path other)
+      throws IOException {
+    ReadWatch reads = new ReadWatch();
+    try (RocksOptions options = new RocksOptions(other, SMALL)) {
+      // With these options, RocksDB opens most tables only when a query needs them.
+      options.get().setMaxOpenFiles(20).setSkipStatsUpdateOnDbOpen(true);
+      try (var database = RocksDatabase.open(options, other.resolve("db"), other, reads)) {
+        for (int i = 0; i < 4; i++) {
+          PendingWrites writes = new PendingWrites();
+          writes.add(bytes("key" + i), KEY);
+          database.write(writes);
+          database.checkpoint(other.resolve("copy" + i));
+        }
+      }
+      try (var database = RocksDatabase.open(options, other.resolve("copy3"), other, reads)) {
+        for (Path table : CheckpointFiles.tablesOf(other.resolve("copy3"))) {
+          Files.delete(table);
+        }
+
+        assertThatThrownBy(() -> database.scan(FIRST, BEYOND, false, (key, value) -> true))
+            .matches(TransientIoException::isCauseOf)
+            .isInstanceOfSatisfying(
+                StoreException.class, e -> assertThat(e.needsRollback()).isTrue());
+      }
+    }
+  }
+
+  /** An idle member looks for damage only once, when the check has ended. */
+  @Test
+  void verify_ends_only_when_an_unreadable_table_counts_as_damage() throws IOException {
+    close();
+    store = RocksStore.open(directory, SMALL, new ReadWatch(Duration.ofMillis(20)));
+    store.put(KEY, KEY);
+    store.commit(PLACE);
+    Path table = store.reusableFiles().get(0);
+    Files.delete(table);
+    Files.createDirectory(table);
+
+    store.verify().toCompletableFuture().join();
+
+    assertThat(store.damage()).hasMessageContaining("keep failing");
   }
 
   @Test
