@@ -33,7 +33,12 @@ public final class StateLostException extends IOException {
 
   /** Returns whether only reads have failed, so that the files may be intact. */
   public boolean mayPass() {
-    return damage instanceof PassingDamage || damage instanceof UnreadableBlockException;
+    return damage instanceof PassingDamage || mayPassUnnoticed();
+  }
+
+  /** Returns whether only another attempt can show that the damage has passed. */
+  public boolean mayPassUnnoticed() {
+    return damage instanceof UnreadableBlockException;
   }
 
   /** Returns whether the store has withdrawn its report of this damage. Thread-safe. */

@@ -194,7 +194,7 @@ public final class Subsystems {
     if (!node.hasFailed()) {
       duplicates.check();
       fetch.check();
-      applying.check();
+      applying.check(fetch.hasWillingSource());
       results.check();
       if (applying.storeCommitWaits() && stalls.diskHangs()) {
         compaction.refuse(stalls.trouble());

@@ -1,6 +1,7 @@
 package io.pekkoraft.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.JournalEvent.LogBatch;
@@ -11,10 +12,14 @@ import io.pekkoraft.machine.PassingDamage;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.message.NodeCommand.Applied;
 import io.pekkoraft.message.NodeCommand.StateMachineFailed;
+import io.pekkoraft.persistence.file.FailedReads;
 import io.pekkoraft.role.apply.Applying;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,6 +73,27 @@ class PassingDamageTest {
     assertThat(node.ports.restored).hasSize(1);
     assertThat(applying.stopped()).isNull();
     assertThat(applying.awaitsStateAt()).isZero();
+  }
+
+  /** The member that sent the snapshot may be gone, and the third one may be a witness. */
+  @Test
+  void a_member_tries_an_unreadable_snapshot_again_if_no_other_one_comes(@TempDir Path directory) {
+    FailedReads.Read read =
+        () -> {
+          throw new IOException("Input/output error");
+        };
+    IOException block =
+        catchIOException(() -> FailedReads.repeat(read, directory.resolve("f"), 0, Duration.ZERO));
+    RoleUnderTest node = memberOf("a", "b", "c");
+    node.deliver(new StateMachineFailed(1, new StateLostException("unreadable", block)));
+    check(node);
+    assertThat(node.subsystems.applying.awaitsStateAt()).isOne();
+    assertThat(node.ports.restored).isEmpty();
+
+    node.elapse(60_000);
+    check(node);
+
+    assertThat(node.ports.restored).hasSize(1);
   }
 
   @Test

@@ -131,11 +131,19 @@ final class ApplyFailure {
     return true;
   }
 
-  /** Returns whether it is time to retry, after a transient error or damage that has passed. */
-  boolean isRetryDue() {
-    return isTransient
-        ? node.monotonicNanos() - failedAtNanos >= retryPauseNanos
-        : lost != null && lost.hasPassed();
+  /**
+   * Returns whether it is time to retry, after a transient error or damage that has passed. An
+   * unreadable snapshot is tried again unless a peer sends another, because no peer may have one.
+   */
+  boolean isRetryDue(boolean stateIsComing) {
+    if (isTransient) {
+      return node.monotonicNanos() - failedAtNanos >= retryPauseNanos;
+    }
+    if (lost != null && lost.mayPassUnnoticed() && !stateIsComing) {
+      long pauseNanos = LONGEST_RETRY_PAUSE * node.settings().electionTimeoutNanos();
+      return node.monotonicNanos() - failedAtNanos >= pauseNanos;
+    }
+    return lost != null && lost.hasPassed();
   }
 
   private long nextRetryPauseNanos() {

@@ -537,12 +537,16 @@ public final class Applying {
     }
   }
 
-  /** Retries postponed work. Called after each message. */
-  public void check() {
+  /**
+   * Retries postponed work. Called after each message.
+   *
+   * @param stateIsComing whether a peer is sending a snapshot
+   */
+  public void check(boolean stateIsComing) {
     if (damage != null && damage.hasPassed()) {
       damage = null;
     }
-    if (failure.isRetryDue()) {
+    if (failure.isRetryDue(stateIsComing)) {
       restoreOwn();
       advance();
     } else if (loader.endsPause() || heldBack) {
