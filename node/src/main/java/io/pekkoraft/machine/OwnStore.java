@@ -240,7 +240,14 @@ final class OwnStore {
       } catch (IOException e) {
         throw lost.with("its store is damaged, and the snapshot cannot be read: " + e);
       }
-      ((ReplaceableStore) state).setAside();
+      // After an outage under all members, the sender may only have noticed its end first.
+      ReplaceableStore store = (ReplaceableStore) state;
+      if (store.damage() instanceof PassingDamage passing) {
+        passing.checkNow();
+      }
+      if (store.damage() != null) {
+        store.setAside();
+      }
     }
   }
 }

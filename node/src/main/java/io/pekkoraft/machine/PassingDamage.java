@@ -8,4 +8,7 @@ package io.pekkoraft.machine;
 public interface PassingDamage {
   /** Returns whether the damage is gone. The result then stays true. Thread-safe, and quick. */
   boolean hasPassed();
+
+  /** Tries the failing operation once more, so that {@link #hasPassed} is up to date. Blocks. */
+  default void checkNow() {}
 }

@@ -118,7 +118,7 @@ public final class ReadWatch {
     }
 
     /** Continues where the last attempt has failed. */
-    private int readToEnd() throws IOException {
+    private synchronized int readToEnd() throws IOException {
       ByteBuffer buffer = ByteBuffer.allocate(READ_BYTES);
       try (FileChannel channel = FileChannel.open(file)) {
         while (channel.read(buffer.clear(), offset) >= 0) {
@@ -150,6 +150,16 @@ public final class ReadWatch {
     @Override
     public boolean hasPassed() {
       return of.isReadable;
+    }
+
+    @Override
+    public void checkNow() {
+      try {
+        of.readToEnd();
+        of.isReadable = true;
+      } catch (IOException stillFails) {
+        // The watch goes on.
+      }
     }
   }
 }

@@ -91,11 +91,15 @@ class RocksStoreTest {
     Waiting.await("damage").until(() -> reads.damage() != null);
     IOException damage = Objects.requireNonNull(reads.damage());
     assertThat(damage).hasMessageContaining("reads of CURRENT keep failing");
+    PassingDamage passing = (PassingDamage) damage;
+    passing.checkNow();
+    assertThat(passing.hasPassed()).isFalse();
 
     Files.delete(unreadable);
     Files.write(unreadable, KEY);
+    passing.checkNow();
 
-    Waiting.await("the end of the damage").until(((PassingDamage) damage)::hasPassed);
+    assertThat(passing.hasPassed()).isTrue();
     assertThat(reads.damage()).isNull();
   }
 
