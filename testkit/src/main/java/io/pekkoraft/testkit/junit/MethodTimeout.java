@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,8 +25,10 @@ import org.opentest4j.AssertionFailedError;
 /**
  * The limit that {@link Timeout} or JUnit's configuration sets for a method. JUnit applies it only
  * to the first run of a test, so this class applies it to each further run.
+ *
+ * @param separateThread is asked only in a further run, because JUnit 5.8 has no thread modes
  */
-record MethodTimeout(Duration limit, boolean separateThread) {
+record MethodTimeout(Duration limit, BooleanSupplier separateThread) {
   private static final String SETTINGS = "junit.jupiter.execution.timeout.";
   private static final Pattern DURATION = Pattern.compile("(\\d{1,18}) ?(\\D*)");
   private static final Map<String, TimeUnit> UNITS =
@@ -74,16 +77,17 @@ record MethodTimeout(Duration limit, boolean separateThread) {
             timeout ->
                 new MethodTimeout(
                     Duration.ofNanos(timeout.unit().toNanos(timeout.value())),
-                    timeout.threadMode() == Timeout.ThreadMode.INFERRED
-                        ? separate
-                        : timeout.threadMode() == Timeout.ThreadMode.SEPARATE_THREAD))
+                    () ->
+                        timeout.threadMode() == Timeout.ThreadMode.INFERRED
+                            ? separate
+                            : timeout.threadMode() == Timeout.ThreadMode.SEPARATE_THREAD))
         .or(
             () ->
                 Stream.of(kind + ".method.", family + ".method.", "")
                     .flatMap(prefix -> setting(context, prefix + "default").stream())
                     .flatMap(text -> duration(text).stream())
                     .findFirst()
-                    .map(limit -> new MethodTimeout(limit, separate)));
+                    .map(limit -> new MethodTimeout(limit, () -> separate)));
   }
 
   private static Optional<String> setting(ExtensionContext context, String name) {
@@ -112,7 +116,7 @@ record MethodTimeout(Duration limit, boolean separateThread) {
 
   /** Runs a method, and interrupts it at the limit. */
   void run(Method method, Runnable call) throws TimeoutException {
-    if (separateThread) {
+    if (separateThread.getAsBoolean()) {
       Assertions.assertTimeoutPreemptively(limit, call::run, method.getName() + "()");
       return;
     }
