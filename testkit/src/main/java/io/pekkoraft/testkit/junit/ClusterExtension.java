@@ -159,7 +159,11 @@ class ClusterExtension extends TempDirParameters
       SeededKit first = kit(context.getRequiredTestInstances().getAllInstances());
       if (!forOneSeed) {
         KitOptions.check();
-        Seeds.warnIfOtherThan(first.seed(), context.getRequiredTestClass());
+        if (!Long.toString(first.seed()).equals(System.getProperty(KitOptions.SEED))) {
+          KitOptions.warnOfSeeds(
+              context.getRequiredTestClass().getSimpleName()
+                  + " keeps the seed of its registered kit");
+        }
       }
       search = new SeedSearch(this, context, first);
       store(context).put(context.getUniqueId(), search);

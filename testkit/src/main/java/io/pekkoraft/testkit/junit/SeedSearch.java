@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -35,6 +36,7 @@ final class SeedSearch {
   private final ExtensionContext context;
   private final SeededKit kit;
   private final FailureReport report;
+  private final @Nullable Long shrinkSeconds = KitOptions.number(KitOptions.SHRINK_SECONDS);
   private final Duration timeout;
   private final TestRun first;
   private volatile TestRun current;
@@ -180,14 +182,13 @@ final class SeedSearch {
   }
 
   private void shrink(TestRun run, String kind, String order) {
-    Long seconds = KitOptions.number(KitOptions.SHRINK_SECONDS);
     FailureShrinker.Shrunk shrunk =
         new FailureShrinker(
                 run.result(),
                 plan -> again(plan, false).result(),
                 other -> report.kindOf(other).equals(kind),
                 kit.runsForShrinking(),
-                seconds == null ? null : Duration.ofSeconds(seconds))
+                shrinkSeconds == null ? null : Duration.ofSeconds(shrinkSeconds))
             .shrink();
     String advice =
         TestCopy.needsNewerJUnit(current.result().failure())

@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit.junit;
 
 import io.pekkoraft.testkit.search.KitOptions;
-import java.util.Arrays;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
@@ -30,15 +29,5 @@ final class Seeds {
       throw new ExtensionConfigurationException("a test needs 1 seed or more, not " + count);
     }
     return LongStream.range(from, from + count);
-  }
-
-  /** Warns if the options ask for other seeds than the one that a registered kit has fixed. */
-  static void warnIfOtherThan(long fixed, Class<?> test) {
-    if (!Arrays.equals(wanted(1, fixed).limit(2).toArray(), new long[] {fixed})) {
-      KitOptions.warn(
-          test.getSimpleName()
-              + " keeps the seed of its registered kit. The options for seeds apply only to"
-              + " @RaftTest and @ApplicationTest.");
-    }
   }
 }

@@ -73,6 +73,7 @@ public final class ScenarioTests {
    */
   private static void requireScenarios(Path folder) {
     KitOptions.check();
+    KitOptions.warnOfSeeds("The scenarios in " + folder + " keep the seeds of their files");
     if (files(folder).isEmpty()) {
       String only = System.getProperty(ONLY, "");
       if (!only.isEmpty()) {

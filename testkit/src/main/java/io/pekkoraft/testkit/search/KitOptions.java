@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +22,8 @@ public final class KitOptions {
   public static final String SHRINK_SECONDS = "raft.shrink.seconds";
   private static final String PICTURE = "raft.picture";
   private static final String PICTURE_STEPS = "raft.picture.steps";
+  private static final String SCENARIOS = "raft.scenarios";
 
-  private static final List<String> NUMBERS =
-      List.of(SEED, SEEDS, FIRST_SEED, SHRINK_SECONDS, PICTURE_STEPS);
   private static final List<String> ALL =
       List.of(
           SEED,
@@ -32,32 +32,27 @@ public final class KitOptions {
           SHRINK_SECONDS,
           PICTURE,
           PICTURE_STEPS,
-          "raft.scenarios",
+          SCENARIOS,
           "raft.scenarios.only");
   private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
   private KitOptions() {}
 
   /**
-   * Refuses a wrong value and a misspelled name. Any other unknown name causes only a warning,
-   * because it may belong to the application.
-   *
-   * @throws IllegalArgumentException if an option is refused
+   * Warns of an unknown name and of a value without effect. Neither fails a test, because the
+   * property may belong to the application.
    */
   public static void check() {
-    NUMBERS.forEach(KitOptions::number);
-    String picture = System.getProperty(PICTURE, "failed");
-    if (!List.of("all", "failed", "none").contains(picture)) {
-      throw new IllegalArgumentException(
-          "-D" + PICTURE + "=" + picture + " is not one of all, failed and none");
-    }
     for (String name : System.getProperties().stringPropertyNames()) {
-      if (name.toLowerCase(Locale.ROOT).startsWith("raft")
+      if (name.toLowerCase(Locale.ROOT).startsWith("raft.")
           && !ALL.contains(name)
           && !name.equals(BuildTool.FORWARDED)) {
-        unknown(name);
+        warn("-D" + name + " is no option of the test kit, whose options are " + ALL + ".");
       }
     }
+    checkValue(PICTURE, "all|failed|none", "all, failed or none");
+    checkValue(PICTURE_STEPS, "\\d{1,9}", "a number of at most nine digits");
+    checkValue(SCENARIOS, "write", "write");
     if (BuildTool.dropsOptions()) {
       // Gradle hides System.err of its tests by default, but shows that of their process.
       warn(
@@ -69,38 +64,22 @@ public final class KitOptions {
     }
   }
 
-  private static void unknown(String name) {
-    for (String known : ALL) {
-      if (differsByOneSlip(letters(name), letters(known))) {
-        throw new IllegalArgumentException(
-            "-D" + name + " is no option of the test kit; did you mean -D" + known + "?");
-      }
-    }
-    if (name.startsWith("raft.")) {
-      warn("-D" + name + " is no option of the test kit, whose options are " + ALL + ".");
+  private static void checkValue(String name, String pattern, String expected) {
+    String value = System.getProperty(name);
+    if (value != null && !value.matches(pattern)) {
+      warn("-D" + name + "=" + value + " is not understood; the value must be " + expected + ".");
     }
   }
 
-  private static String letters(String name) {
-    return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
-  }
-
-  /** Returns whether at most one letter is missing, added, replaced, or swapped with the next. */
-  private static boolean differsByOneSlip(String one, String other) {
-    int same = 0;
-    while (same < Math.min(one.length(), other.length())
-        && one.charAt(same) == other.charAt(same)) {
-      same++;
+  /**
+   * Warns if an option for seeds is set for tests that keep their own seeds.
+   *
+   * @param tests a clause that says so, and names the tests
+   */
+  public static void warnOfSeeds(String tests) {
+    if (Stream.of(SEED, SEEDS, FIRST_SEED).anyMatch(name -> System.getProperty(name) != null)) {
+      warn(tests + ". The options for seeds apply only to @RaftTest and @ApplicationTest.");
     }
-    String a = one.substring(same);
-    String b = other.substring(same);
-    if (a.isEmpty() || b.isEmpty()) {
-      return a.length() + b.length() <= 1;
-    }
-    return a.substring(1).equals(b)
-        || a.equals(b.substring(1))
-        || a.substring(1).equals(b.substring(1))
-        || (a.length() > 1 && b.equals("" + a.charAt(1) + a.charAt(0) + a.substring(2)));
   }
 
   /**

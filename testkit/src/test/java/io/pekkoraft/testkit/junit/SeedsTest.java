@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.RunByJUnit;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -13,8 +14,10 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 
@@ -72,31 +75,41 @@ class SeedsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "raft.seed, -Draft.seed=abc is not a number",
-    "raft.shrink.seconds, is not a number",
-    "raft.picture, 'not one of all, failed and none'",
-    "raft.sead, did you mean -Draft.seed?",
-    "raft.seeds.first, did you mean -Draft.seed.first?",
-    "raft.shrinkSeconds, did you mean -Draft.shrink.seconds?",
-    "raft.pictrue, did you mean -Draft.picture?"
-  })
-  void a_wrong_value_or_a_misspelled_option_is_refused(String option, String reason) {
-    TestExecutionSummary summary = run(option, "abc");
-    assertThat(summary.getTestsStartedCount()).isZero();
-    assertThat(messages(summary)).singleElement().asString().contains(reason);
+  @ValueSource(strings = {"raft.seed", "raft.shrink.seconds"})
+  void a_number_that_the_test_needs_must_be_one(String option) {
+    assertThat(messages(run(option, "abc")))
+        .isNotEmpty()
+        .allMatch(message -> message.contains("-D" + option + "=abc is not a number"));
   }
 
-  @Test
-  void an_unknown_option_causes_a_warning() {
+  static class Registered {
+    @RegisterExtension final RaftExtension raft = RaftExtension.of(RaftTestKit.protocol());
+
+    @Test
+    void passes(Cluster cluster) {
+      assertThat(cluster.members()).hasSize(3);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "raft.speed, -Draft.speed is no option of the test kit",
+    "raft.seeds, Registered keeps the seed of its registered kit",
+    "raft.picture, 'must be all, failed or none'",
+    "raft.picture.steps, must be a number",
+    "raft.scenarios, must be write"
+  })
+  void a_property_that_may_be_the_applications_only_causes_a_warning(String name, String warning) {
     PrintStream err = System.err;
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     System.setErr(new PrintStream(printed, true, UTF_8));
     try {
-      run("raft.iterations", "1");
+      TestExecutionSummary summary =
+          RunByJUnit.run(Registered.class, "passes", name, "a:2551,b:2551", Cluster.class);
+      assertThat(messages(summary)).isEmpty();
     } finally {
       System.setErr(err);
     }
-    assertThat(printed.toString(UTF_8)).contains("-Draft.iterations is no option of the test kit");
+    assertThat(printed.toString(UTF_8)).contains(warning);
   }
 }
