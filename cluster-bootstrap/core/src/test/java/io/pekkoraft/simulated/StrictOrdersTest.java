@@ -51,15 +51,28 @@ class StrictOrdersTest {
   private String search(
       UnaryOperator<ApplicationTestKit> options,
       BiConsumer<CarelessApplication, ApplicationCluster> send) {
+    return search(
+        options,
+        (application, cluster) -> {
+          application.awaitHost(cluster);
+          cluster.hold(Note.class);
+          send.accept(application, cluster);
+        },
+        (application, cluster) -> {});
+  }
+
+  private String search(
+      UnaryOperator<ApplicationTestKit> options,
+      BiConsumer<CarelessApplication, ApplicationCluster> before,
+      BiConsumer<CarelessApplication, ApplicationCluster> after) {
     Choices.Plan plan = Choices.Plan.first(1);
     do {
       CarelessApplication application = new CarelessApplication();
       try (ApplicationCluster cluster = options.apply(application.withSingleton()).start()) {
         cluster.choices().follow(plan);
-        application.awaitHost(cluster);
-        cluster.hold(Note.class);
-        send.accept(application, cluster);
+        before.accept(application, cluster);
         cluster.inEveryOrder().run();
+        after.accept(application, cluster);
         seen.add(application.received);
         cluster.finish();
         cluster.choices().checkComplete();
@@ -77,6 +90,46 @@ class StrictOrdersTest {
     assertThat(search(ApplicationTestKit::strict, StrictOrdersTest::oneNoteEach))
         .isEqualTo("passed in all 6 orders");
     assertThat(seen).hasSize(6);
+  }
+
+  @Test
+  void messages_that_wait_in_proxies_take_part_and_the_later_ones_of_the_test_do_not_count() {
+    String summary =
+        search(
+            ApplicationTestKit::strict,
+            (application, cluster) -> {
+              cluster.hold(Note.class);
+              oneNoteEach(application, cluster);
+            },
+            (application, cluster) ->
+                cluster.on(
+                    "a",
+                    system -> {
+                      application.proxy(system).tell(new Note("last"));
+                      return true;
+                    }));
+    assertThat(summary).isEqualTo("passed in all 6 orders");
+    assertThat(seen).hasSize(6);
+  }
+
+  @Test
+  void the_summary_names_a_message_that_the_application_sends_too_late_for_the_search() {
+    String summary =
+        search(
+            ApplicationTestKit::strict,
+            (application, cluster) -> {
+              application.tell(cluster, "a", new Note("early"));
+              Runnable slow = () -> application.proxy(cluster.system("b")).tell(new Note("late"));
+              cluster.on(
+                  "b",
+                  system ->
+                      system
+                          .scheduler()
+                          .scheduleOnce(Duration.ofMillis(300), slow, system.executionContext()));
+            });
+    assertThat(summary)
+        .startsWith("passed in 1 order; there may be more")
+        .endsWith("could not reorder Note that came after its last step.");
   }
 
   @Test

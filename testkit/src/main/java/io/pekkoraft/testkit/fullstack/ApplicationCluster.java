@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.Orders;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.process.MissedMessages;
 import io.pekkoraft.testkit.fullstack.process.ProcessErrors;
 import io.pekkoraft.testkit.search.Choices;
 import io.pekkoraft.testkit.search.OrderDelivery;
@@ -49,6 +50,9 @@ public final class ApplicationCluster implements AutoCloseable {
   private static final String SYSTEM = "application";
   private static final String DATA = "/data";
   private static final int MOST_ORDERS = 200;
+
+  /** How long a search waits for a proxy. That is enough for the first start of a singleton. */
+  private static final Duration PROXY_LIMIT = Duration.ofSeconds(5);
 
   private final VirtualWorld world;
   private final Config config;
@@ -199,6 +203,7 @@ public final class ApplicationCluster implements AutoCloseable {
     Machine machine = machine(name);
     ActorSystem<?> system = machine.system();
     List<T> result = new ArrayList<>(1);
+    network().missed().testActs();
     machine.run(() -> result.add(code.apply(system)));
     if (result.isEmpty()) {
       throw new IllegalStateException(name + " is paused, or has lost power");
@@ -359,11 +364,17 @@ public final class ApplicationCluster implements AutoCloseable {
   public Orders inEveryOrder() {
     return new Orders(
         new OrderDelivery(
-            choices,
-            network()::inOrder,
-            () -> elapse(OrderDelivery.GAP),
-            network()::endSearch,
-            MOST_ORDERS));
+            choices, network()::inOrder, this::elapseGap, network()::endSearch, MOST_ORDERS));
+  }
+
+  /** A proxy learns of its singleton some time after the start, and a strict search awaits that. */
+  private void elapseGap() {
+    elapse(OrderDelivery.GAP);
+    MissedMessages missed = network().missed();
+    if (world.oversights().isStrict() && missed.isAnyInProxy()) {
+      var unused = world.await(() -> !missed.isAnyInProxy(), PROXY_LIMIT);
+      missed.forgetProxies();
+    }
   }
 
   private static Predicate<Flight> carries(Class<?> kind) {

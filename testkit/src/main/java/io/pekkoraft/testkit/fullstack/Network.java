@@ -197,8 +197,8 @@ public final class Network {
 
   /** Ends the hold after a search, and names the messages that the search could not reorder. */
   void endSearch() {
-    holdNothing();
-    missed.take().forEach(world.oversights()::unordered);
+    holding = flight -> false;
+    missed.searchEnded(world.oversights()::unordered);
   }
 
   /** Returns the held messages, in the order of sending. */

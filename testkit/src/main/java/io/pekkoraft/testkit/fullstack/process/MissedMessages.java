@@ -4,8 +4,8 @@ import io.pekkoraft.testkit.fullstack.Machine;
 import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelectionMessage;
 import org.apache.pekko.actor.typed.internal.AdaptMessage;
@@ -24,12 +24,19 @@ import scala.util.Success;
  * them. A message that an actor forwards into the hold, or out of it, is not missed.
  */
 public final class MissedMessages {
+  private static final String PROXY = "/system/pekko-raft-singleton-proxy-";
+
   private final IdentityHashMap<Object, String> missed = new IdentityHashMap<>();
   private final Set<Object> held = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Object> inProxies = Collections.newSetFromMap(new IdentityHashMap<>());
   private @Nullable Class<?> kind;
+
+  /** Takes the names of the messages that come too late for a search, once that has ended. */
+  private @Nullable Consumer<String> late;
 
   /** Starts to look for messages of this class, and forgets the earlier ones. */
   public void lookFor(Class<?> heldKind) {
+    stop();
     kind = heldKind;
     missed.clear();
     held.clear();
@@ -38,6 +45,8 @@ public final class MissedMessages {
   /** Stops looking. The messages that were missed so far are kept. */
   public void stop() {
     kind = null;
+    late = null;
+    inProxies.clear();
   }
 
   /** Notes a message that the test holds, or the copy of it that has arrived. */
@@ -46,14 +55,38 @@ public final class MissedMessages {
       Object content = content(message);
       held.add(content);
       missed.remove(content);
+      inProxies.remove(content);
     }
   }
 
-  /** Returns the descriptions of the missed messages, and forgets them. */
-  public List<String> take() {
-    List<String> all = missed.values().stream().distinct().sorted().toList();
+  /** Returns whether a singleton's proxy keeps a message, because it does not know the host yet. */
+  public boolean isAnyInProxy() {
+    return !inProxies.isEmpty();
+  }
+
+  /**
+   * Gives up on the messages that proxies keep. They count as missed unless they are held later.
+   */
+  public void forgetProxies() {
+    inProxies.clear();
+  }
+
+  /**
+   * Describes the messages that a search has missed, and from now on those that the application
+   * sends too late for it, for example after slow work.
+   */
+  public void searchEnded(Consumer<String> unordered) {
+    missed.values().stream().distinct().sorted().forEach(unordered);
+    held.addAll(missed.keySet());
     missed.clear();
-    return all;
+    late = unordered;
+  }
+
+  /** Stops looking if the search has ended, because the test now causes messages of its own. */
+  public void testActs() {
+    if (late != null) {
+      stop();
+    }
   }
 
   /** Notes a message that enters a mailbox. */
@@ -85,10 +118,16 @@ public final class MissedMessages {
 
   private boolean arrives(Object message, String recipient) {
     Object content = content(message);
-    return kind != null
-        && kind.isInstance(content)
-        && !held.contains(content)
-        && missed.put(content, content.getClass().getSimpleName() + " to " + recipient) == null;
+    if (kind == null || !kind.isInstance(content) || held.contains(content)) {
+      return false;
+    }
+    String name = content.getClass().getSimpleName();
+    if (late != null) {
+      late.accept(name + " that came after its last step");
+      return true;
+    }
+    missed.put(content, name + " to " + recipient);
+    return recipient.startsWith(PROXY) ? inProxies.add(content) : inProxies.remove(content);
   }
 
   /** Removes the wrappers in which Pekko carries a message. */
