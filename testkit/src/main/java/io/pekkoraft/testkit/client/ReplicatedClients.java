@@ -24,6 +24,7 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
           pekko.daemonic = on
           pekko.extensions = []
           pekko.actor.typed.extensions = []
+          pekko.actor.typed.library-extensions = []
           pekko.coordinated-shutdown.exit-jvm = off
           pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off
           pekko.jvm-shutdown-hooks = off
@@ -35,13 +36,15 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
   /** Creates an instance that uses the serializers of the test's {@code application.conf}. */
   public static synchronized ReplicatedClients of(Replicated<?> definition) {
     if (shared == null) {
-      shared =
-          ActorSystem.create(
-              Behaviors.ignore(),
-              "raft-test-serializers",
-              LOCAL.withFallback(ConfigFactory.load()));
+      shared = newSystem(ConfigFactory.load());
     }
     return new ReplicatedClients(definition, shared);
+  }
+
+  /** Starts an actor system without the journal and the other services of the configuration. */
+  public static ActorSystem<?> newSystem(Config application) {
+    return ActorSystem.create(
+        Behaviors.ignore(), "raft-test-serializers", LOCAL.withFallback(application));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.pekkoraft.journal.plugin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.journal.client.JournalRequestException;
@@ -55,7 +56,10 @@ public final class Payloads {
                   : completedFuture(serialization.serialize(object).get());
           return bytes.thenApply(it -> new SerializedValue(serializer.identifier(), manifest, it));
         },
-        CompletableFuture::failedFuture);
+        thrown -> {
+          ApplicationErrors.report("a value for the journal cannot be serialized", thrown);
+          return CompletableFuture.failedFuture(thrown);
+        });
   }
 
   public CompletableFuture<Object> deserialize(SerializedValue value) {
