@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -46,6 +47,7 @@ public final class Clients implements Extension {
   private final Set<String> withheld = ConcurrentHashMap.newKeySet();
 
   private volatile Function<String, List<String>> otherPlaces = group -> List.of();
+  private volatile Predicate<String> mayServe = process -> true;
 
   private Clients(ActorSystem<?> system) {
     this.system = system;
@@ -80,7 +82,9 @@ public final class Clients implements Extension {
     if (!(message instanceof ClientEnvelope envelope)) {
       endpoint.flush();
     } else if (envelope.fromClient()) {
-      endpoint.receive(envelope);
+      if (mayServe.test(envelope.process())) {
+        endpoint.receive(envelope);
+      }
     } else {
       ActorRef<? super ClientEnvelope> client = clients.get(envelope.client());
       if (client != null) {
@@ -116,6 +120,14 @@ public final class Clients implements Extension {
   /** Sets which addresses a client is given when it asks for a group that has no member here. */
   public void referTo(Function<String, List<String>> addressesByGroup) {
     otherPlaces = addressesByGroup;
+  }
+
+  /**
+   * Sets which processes are served now, by their Artery address. Messages from the clients of
+   * other processes are dropped, and those clients keep polling. The test must not block.
+   */
+  public void serveOnly(Predicate<String> processes) {
+    mayServe = processes;
   }
 
   List<String> otherPlacesFor(String group) {

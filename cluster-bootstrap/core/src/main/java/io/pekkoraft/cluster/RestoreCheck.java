@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.client.Clients;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.RestoreMark;
@@ -31,7 +32,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The node has a later epoch, and members abandon their own epoch as soon as they hear of a
  * later one. So as long as the node gives way, it keeps asking the other processes with a {@link
- * RivalSurvey}, and tells its epoch only to those that have answered without such writes.
+ * RivalSurvey}, and tells its epoch only to those that have answered without such writes. Clients
+ * abandon their epoch too, and old nodes have clients of the groups in which they have no member.
+ * So a process is asked before its clients are served.
  *
  * <p>At each start, the members wait for the answers. Silent nodes may be lost, so they get only
  * some seconds. A node that is starting its members, or accepts connections but has not answered,
@@ -63,8 +66,19 @@ final class RestoreCheck {
   /** The interval at which the port of a silent process is tried. */
   private static final int ROUNDS_PER_PROBE = 4;
 
+  /**
+   * The number of rounds in which a process that is not listed can show that it is an old node,
+   * before its clients are served. A mere client need not answer questions.
+   */
+  private static final int ROUNDS_UNTIL_SERVED = 3;
+
   /** What is known of another process. */
   private static final class Other {
+    final int firstRound;
+
+    /** The last round in which a client of the process has sent a message. */
+    int clientRound;
+
     /** The round of the newest question that was answered or has timed out. */
     int round;
 
@@ -76,8 +90,16 @@ final class RestoreCheck {
     /** How many answers in a row have said that the process is starting. */
     int startingRounds;
 
+    Other(int firstRound) {
+      this.firstRound = firstRound;
+    }
+
     boolean isGone() {
-      return round > 0 && !answers && !isAwaited();
+      return round > clientRound && !answers && !isAwaited();
+    }
+
+    boolean mayBecomeRival() {
+      return startingRounds > 0 && startingRounds <= MOST_EXTRA_ROUNDS;
     }
 
     boolean isAwaited() {
@@ -96,7 +118,9 @@ final class RestoreCheck {
 
   private boolean hasFoundRival;
   private boolean hasFoundProcesses;
+  private int currentRound;
   private int extraRounds;
+  private volatile boolean hasStartedMembers;
   private volatile boolean isJoined;
 
   private RestoreCheck(ProcessContext here, DataDirectory data, RestoreMark mark) {
@@ -111,6 +135,7 @@ final class RestoreCheck {
     LOG.info(
         "this node was restored or recovered, and asks whether its groups still run elsewhere");
     RestoreCheck check = new RestoreCheck(here, data, mark);
+    Clients.of(here.system()).serveOnly(check::mayServe);
     check.schedule(1);
     return check;
   }
@@ -134,10 +159,27 @@ final class RestoreCheck {
   }
 
   private synchronized boolean isHarmless(String process) {
-    Other other = others.computeIfAbsent(process, unknown -> new Other());
-    return !hasFoundRival
-        && other.answers
-        && (other.startingRounds == 0 || other.startingRounds > MOST_EXTRA_ROUNDS);
+    Other other = other(process);
+    return !hasFoundRival && other.answers && !other.mayBecomeRival();
+  }
+
+  private boolean mayServe(String process) {
+    return isOver() || process.equals(here.address()) || onClient(process) || !hasStartedMembers;
+  }
+
+  /** Notes a message from a client, and returns whether that client may learn the epochs. */
+  private synchronized boolean onClient(String process) {
+    Other other = other(process);
+    other.clientRound = currentRound;
+    return here.book().addresses().containsValue(process)
+        ? isHarmless(process)
+        : !hasFoundRival
+            && currentRound - other.firstRound >= ROUNDS_UNTIL_SERVED
+            && !other.mayBecomeRival();
+  }
+
+  private synchronized Other other(String process) {
+    return others.computeIfAbsent(process, unknown -> new Other(currentRound));
   }
 
   private boolean isOver() {
@@ -179,8 +221,9 @@ final class RestoreCheck {
     if (here.isEnding().getAsBoolean() || isOver() || hasFoundRival()) {
       return;
     }
-    Map<String, Other> asked = processes();
+    Map<String, Other> asked = processes(round);
     if (!refusal.isDone() && hasWaited(round)) {
+      hasStartedMembers = true;
       refusal.complete(Optional.empty());
     }
     asked.forEach((process, other) -> ask(process, other, round));
@@ -190,7 +233,8 @@ final class RestoreCheck {
   private void giveWay(String finding) {
     String reason = isOver() ? null : mark.refuse(finding).orElse(null);
     if (reason != null && !refusal.complete(Optional.of(reason))) {
-      gaveWay.complete(reason);
+      gaveWay.complete(
+          reason + ". In the first case, also restart the clients that have reached this node");
     }
   }
 
@@ -199,11 +243,12 @@ final class RestoreCheck {
   }
 
   /** Returns the processes to ask in this round. */
-  private synchronized Map<String, Other> processes() {
+  private synchronized Map<String, Other> processes(int round) {
+    currentRound = round;
     Set<String> present = new TreeSet<>(here.book().addresses().values());
     present.addAll(Transport.of(here.system()).connected());
     present.remove(here.address());
-    present.forEach(process -> others.computeIfAbsent(process, unknown -> new Other()));
+    present.forEach(this::other);
     others.entrySet().removeIf(it -> !present.contains(it.getKey()) && it.getValue().isGone());
     return new TreeMap<>(others);
   }

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The placement table records which nodes store each partition. A wrong or lost table never causes
@@ -230,6 +232,36 @@ class PlacementAfterLossTest {
       assertThat(old).allMatch(LocalMember::isStopped);
       assertThat(each("de")).flatMap(journal::onDisk).containsExactly("journal", "journal");
       assertThat(journal.append("a", "3")).containsOnly("123");
+    }
+  }
+
+  /** The old nodes have clients of the partitions of which they have no replica. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void old_nodes_go_on_after_a_restored_node_that_was_leading_has_given_way(
+      boolean isCutOff, @TempDir Path backups) throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(2)) {
+      OfflineTools tools = new OfflineTools(journal.cluster, files);
+      journal.add("de");
+      journal.settle();
+      journal.append("a", "1");
+      tools.set("a", backups);
+      journal.append("d", "2");
+      each(isCutOff ? "ag" : "abcdeg").forEach(journal.cluster::crash);
+      journal.cluster.isolate("a");
+      tools.restore("a", backups);
+      journal.cluster.start("a");
+      journal.entities.awaitReady("a");
+
+      journal.cluster.heal();
+      each(isCutOff ? "" : "bcde").forEach(journal.cluster::start);
+
+      assertThat(journal.append("b", "3")).containsOnly("123");
+      journal.cluster.elapse(Duration.ofSeconds(5));
+      assertThat(journal.health("a").reason())
+          .contains("is still running on", "restart the clients");
+      assertThat(journal.append("d", "4")).containsOnly("1234");
+      assertThat(journal.append("b", "5")).containsOnly("12345");
     }
   }
 
