@@ -404,7 +404,7 @@ class ClusterTest {
   }
 
   @Test
-  void the_summary_of_a_long_run_keeps_the_injected_fault_and_omits_older_requests() {
+  void the_summary_of_a_long_run_keeps_the_fault_with_its_requests_and_fits_one_screen() {
     Cluster busy = Cluster.of(3);
     busy.every(Duration.ofMillis(10), () -> busy.propose("a"));
     busy.elapse(3_000);
@@ -412,6 +412,8 @@ class ClusterTest {
     busy.elapse(3_000);
     assertThat(busy.choices().story().text())
         .contains("becomes leader", "hold VoteRequest")
-        .hasLineCount(9); // the heading, the two lines checked above, and the last six requests
+        .contains("2.990 s  propose", "3.010 s  propose", "6.000 s  propose")
+        .doesNotContain("2.000 s  propose", "4.500 s  propose")
+        .hasLineCount(25); // the heading and 24 lines
   }
 }
