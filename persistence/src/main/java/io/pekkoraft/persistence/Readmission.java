@@ -45,4 +45,15 @@ public final class Readmission {
     }
     return false;
   }
+
+  /** Returns whether the failure only means that stored data cannot be read, which may pass. */
+  public static boolean isUnreadable(Throwable failure) {
+    for (Throwable at = failure; at != null; at = at.getCause()) {
+      if (at instanceof UnreadableBlockException
+          || (at instanceof WalDamagedException damage && damage.isUnreadable())) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

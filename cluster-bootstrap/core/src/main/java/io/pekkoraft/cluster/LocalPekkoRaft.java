@@ -60,6 +60,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -118,7 +119,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             members -> admit(addresses.get(), members),
             () -> isEnding,
             mark == null ? WriteGate.OPEN : mark,
-            this::mayTell);
+            this::mayTell,
+            new ConcurrentSkipListMap<>());
     restoreCheck = data == null || mark == null ? null : RestoreCheck.begin(here, data, mark);
     groups = new LocalGroups(here, data, restoreCheck);
     forming = new GroupForming(here, groups);

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the current {@link WalStore} of a directory. When the directory is reopened, a new store
- * replaces the old one. If a transient error, such as a full disk, keeps the store from opening,
- * the handle retries. Thread-safe.
+ * replaces the old one. If a transient error, such as a full disk, or a failed read keeps the store
+ * from opening, the handle retries. Thread-safe.
  */
 public final class WalHandle {
   /** Opens the store. Blocks while the store is verified. */
@@ -68,6 +68,11 @@ public final class WalHandle {
 
   @Nullable WalStore storeOrNull() {
     return opened.store();
+  }
+
+  /** Returns whether the latest attempt to open the store has ended with a failed read. */
+  boolean isUnreadable() {
+    return isFailedRead(opened.failure());
   }
 
   boolean waitsForRoom() {
@@ -124,20 +129,21 @@ public final class WalHandle {
   private void awaitDamage() {
     WalStore store = opened.store();
     if (store != null) {
-      store.afterDamage(this::reopenForWatchers);
+      store.afterDamage(this::reopenAfterDamage);
     }
   }
 
   private void awaitRoom() {
     Opened attempt = opened;
-    if (!TransientIoException.isCauseOf(attempt.failure())) {
+    boolean isTransient = TransientIoException.isCauseOf(attempt.failure());
+    if (!isTransient) {
       room.complete(Done.done());
-      return;
-    }
-    if (room.isDone()) {
+    } else if (room.isDone()) {
       room = new CompletableFuture<>();
     }
-    afterPause.execute(() -> repeat(attempt));
+    if (isTransient || isUnreadable()) {
+      afterPause.execute(() -> repeat(attempt));
+    }
   }
 
   private synchronized void repeat(Opened attempt) {
@@ -146,18 +152,28 @@ public final class WalHandle {
     }
   }
 
-  private synchronized void reopenForWatchers() {
-    if (!watchers.isEmpty()) {
+  /** A failed read may pass, so it makes the store reopen even if nobody watches it yet. */
+  private synchronized void reopenAfterDamage() {
+    if (!watchers.isEmpty() || isFailedRead(damage())) {
       reopenIfDamaged();
     }
   }
 
   private void reopenIfDamaged() {
-    WalStore old = opened.store();
-    WalException ended = old == null ? null : old.ended();
-    if (ended != null && ended.getCause() instanceof WalDamagedException) {
+    if (damage() != null) {
       openAgain();
     }
+  }
+
+  /** Returns the damage that has ended the present store, if any. */
+  private @Nullable WalDamagedException damage() {
+    WalStore store = opened.store();
+    WalException ended = store == null ? null : store.ended();
+    return ended != null && ended.getCause() instanceof WalDamagedException found ? found : null;
+  }
+
+  private static boolean isFailedRead(@Nullable RuntimeException failure) {
+    return failure instanceof WalDamagedException damage && damage.isUnreadable();
   }
 
   private void openAgain() {

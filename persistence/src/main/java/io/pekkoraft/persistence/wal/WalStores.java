@@ -167,6 +167,16 @@ public final class WalStores implements Extension {
     return opened.values().stream().anyMatch(WalHandle::waitsForRoom);
   }
 
+  /**
+   * Returns whether failed reads keep a journal's log from opening. The log is tried again until it
+   * opens or is {@linkplain #replaceDamaged replaced}.
+   */
+  public boolean isUnreadable(String journal) {
+    WalSettings settings = settings(journal);
+    WalHandle found = settings == null ? null : opened.get(settings.directory());
+    return found != null && found.isUnreadable();
+  }
+
   private static boolean isWal(Config journal) {
     return journal.getString("class").equals(WalJournal.class.getName());
   }
@@ -269,7 +279,10 @@ public final class WalStores implements Extension {
       return new WalHandle.Opened(
           WalStore.open(settings, provider(settings), executors, progress), null);
     } catch (UnreadableBlockException block) {
-      LOG.error("Write-ahead log [{}] cannot be opened", settings.directory(), block);
+      LOG.warn(
+          "Write-ahead log [{}] cannot be opened, and is tried again: {}",
+          settings.directory(),
+          block.getMessage());
       return new WalHandle.Opened(null, new WalDamagedException(block));
     } catch (IOException failure) {
       if (TransientIoException.isCauseOf(failure)) {

@@ -5,6 +5,7 @@ import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
 import io.pekkoraft.persistence.file.TransientIoException;
+import io.pekkoraft.persistence.file.UnreadableBlockException;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.process.PowerLost;
 import io.pekkoraft.testkit.fullstack.recording.WorldTrace;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -49,6 +51,7 @@ public final class Disk {
   private int directorySyncsUntilFailure = Integer.MAX_VALUE;
   private long usableBytes = Long.MAX_VALUE;
   private BooleanSupplier refuses = () -> false;
+  private Predicate<String> isUnreadable = file -> false;
   private boolean copiesOnWrite;
   private boolean losesUnflushed = true;
   private long failedFlushes;
@@ -98,6 +101,12 @@ public final class Disk {
   @InternalApi
   public void refuseCalls(BooleanSupplier when) {
     refuses = when;
+  }
+
+  /** Makes every read fail in the files whose paths match. Writes keep working. */
+  @InternalApi
+  public void failReads(Predicate<String> ofFile) {
+    isUnreadable = ofFile;
   }
 
   private void refuseIfDue() throws IOException {
@@ -166,6 +175,7 @@ public final class Disk {
    */
   public void heal() {
     refuses = () -> false;
+    isUnreadable = file -> false;
     setLatency(Duration.ZERO, Duration.ZERO);
     powerGoesAt = Long.MAX_VALUE;
     flushesUntilFailure = Integer.MAX_VALUE;
@@ -452,6 +462,13 @@ public final class Disk {
     @Override
     public void access() throws IOException {
       refuseIfDue();
+    }
+
+    @Override
+    public void read(String file, long position) throws IOException {
+      if (isUnreadable.test(path + "/" + file)) {
+        throw new UnreadableBlockException(file, position, new IOException("injected: no read"));
+      }
     }
 
     @Override

@@ -40,6 +40,7 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -242,9 +243,17 @@ public final class FormationActor
     if (!phase.isRefused() && Readmission.isNeededAfter(lost.cause())) {
       phase.refuse();
       start.end();
-      listener.lost(settings.identity(), "NEEDS_READMISSION: " + lost.cause().getMessage());
+      reportLoss(lost.cause(), lost.cause().getMessage());
     }
     return Effect().none();
+  }
+
+  private void reportLoss(Throwable failure, @Nullable String message) {
+    if (Readmission.isUnreadable(failure)) {
+      listener.unreadable(settings.identity(), String.valueOf(message));
+    } else {
+      listener.lost(settings.identity(), "NEEDS_READMISSION: " + message);
+    }
   }
 
   private void onStop() {
@@ -260,7 +269,7 @@ public final class FormationActor
       for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
         first = cause;
       }
-      listener.lost(settings.identity(), "NEEDS_READMISSION: " + first.getMessage());
+      reportLoss(failure, first.getMessage());
     } else {
       fail("cannot be read: " + failure);
     }

@@ -57,6 +57,9 @@ public interface FormationListener {
    */
   void lost(Identity member, String reason);
 
+  /** Called instead of {@link #lost} if the data cannot be read, and so may still be intact. */
+  void unreadable(Identity member, String reason);
+
   /**
    * Called at most once, if the group was recovered without this member. The member must then stop.
    */

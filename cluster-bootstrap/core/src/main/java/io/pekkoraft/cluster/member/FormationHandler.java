@@ -300,6 +300,13 @@ final class FormationHandler implements FormationListener {
     }
   }
 
+  @Override
+  public void unreadable(Identity member, String reason) {
+    if (member.equals(membership.identity())) {
+      rejoin.unreadableLog().begin(Rejoin::takesPart, reason);
+    }
+  }
+
   // --- a second group of the same name
 
   @Override

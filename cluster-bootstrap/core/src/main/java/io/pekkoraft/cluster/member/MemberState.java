@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Running   -&gt; Suspended    the member must stop serving; it later fails or rejoins
  * Running   -&gt; Rejoining    the member has lost data (also from Forming or Suspended)
  * Rejoining -&gt; Forming      as a new member, with another incarnation
+ *                           (as the same member if an unreadable log is read again)
  * any       -&gt; Failed       only Stopped can follow
  * any       -&gt; Stopped      final: a new start of the group creates a new LocalMember
  * </pre>
@@ -53,6 +54,7 @@ sealed interface MemberState {
 
   /**
    * The run is stopping, or its data is being set aside, so that the node can join as a new member.
+   * A member also waits in this state while its log is {@linkplain UnreadableLog unreadable}.
    */
   record Rejoining(String reason) implements MemberState {}
 

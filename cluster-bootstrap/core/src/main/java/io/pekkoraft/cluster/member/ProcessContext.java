@@ -9,6 +9,7 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.transport.AddressBook;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -26,6 +27,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * @param isEnding whether the actor system has begun to shut down
  * @param writeGate is passed before a member applies a command of the application
  * @param mayTell whether the process at an address may learn the epochs of this process's groups
+ * @param needLog for each group whose member here could not read the log, whether the group may
+ *     still need that log; see {@link UnreadableLog}
  */
 public record ProcessContext(
     ActorSystem<?> system,
@@ -37,7 +40,8 @@ public record ProcessContext(
     Consumer<Configuration> admitted,
     BooleanSupplier isEnding,
     WriteGate writeGate,
-    Predicate<String> mayTell) {
+    Predicate<String> mayTell,
+    Map<String, BooleanSupplier> needLog) {
 
   /**
    * Returns the context for one member. The founders of its group may differ from the process's
@@ -65,7 +69,8 @@ public record ProcessContext(
         admitted,
         isEnding,
         writeGate,
-        mayTell);
+        mayTell,
+        needLog);
   }
 
   /** Returns the executor for file operations and calls to a state machine. */

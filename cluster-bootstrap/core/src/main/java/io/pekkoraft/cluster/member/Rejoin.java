@@ -52,6 +52,7 @@ final class Rejoin {
   private final MemberLifecycle lifecycle;
   private final LocalMembership membership;
   private final FirstState firstState;
+  private final UnreadableLog unreadableLog;
   private final AtomicInteger attempts = new AtomicInteger();
 
   Rejoin(
@@ -65,6 +66,22 @@ final class Rejoin {
     this.lifecycle = lifecycle;
     this.membership = membership;
     this.firstState = new FirstState(stateMachine);
+    this.unreadableLog =
+        new UnreadableLog(
+            here, lifecycle, membership, firstState, (from, reason) -> begin(from, reason, ""));
+  }
+
+  /** Returns the wait that comes before a rejoin if the member's log merely cannot be read. */
+  UnreadableLog unreadableLog() {
+    return unreadableLog;
+  }
+
+  /**
+   * Whether a report of the formation may end this state. The member's log may report the same
+   * damage before or after the formation, so a rejoin may already be under way.
+   */
+  static boolean takesPart(MemberState state) {
+    return !state.isOver() && !(state instanceof Rejoining);
   }
 
   /**
@@ -93,10 +110,8 @@ final class Rejoin {
     String ifNew = membership.directory().wasStarted() ? "" : DELETE_IF_NEW;
     String advice = membership.isAlone() ? RECOVER_OR_RESTORE + ifNew : REMOVE_AND_JOIN;
     Rejoining ending = new Rejoining(reason);
-    // The member's log may report the same damage before or after this call, so a rejoin may
-    // already be under way.
     lifecycle.endRun(
-        state -> !state.isOver() && !(state instanceof Rejoining),
+        Rejoin::takesPart,
         ending,
         Runnable::run,
         () -> begin(MemberLifecycle.is(ending), reason, advice));

@@ -114,6 +114,9 @@ final class RunObserver implements NodeObserver {
   @Override
   public void roleChanged(Role from, Role to, long term, String reason) {
     role = to;
+    if (from == Role.RECOVERING && to != Role.RECOVERING && to != Role.FAILED) {
+      rejoin.unreadableLog().wasRead();
+    }
     if (to == Role.PRE_CANDIDATE) {
       formation.hears(null, term);
     }
@@ -138,6 +141,10 @@ final class RunObserver implements NodeObserver {
 
   @Override
   public void failed(String reason, Throwable cause) {
+    if (here.configuration().readmitsItself() && Readmission.isUnreadable(cause)) {
+      rejoin.unreadableLog().begin(MemberState::isRunning, reason);
+      return;
+    }
     if (here.configuration().readmitsItself() && Readmission.isNeededAfter(cause)) {
       rejoin.begin(MemberState::isRunning, MemberLifecycle.TAKES_NO_PART + reason, "");
       return;

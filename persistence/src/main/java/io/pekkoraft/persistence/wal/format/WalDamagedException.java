@@ -13,6 +13,7 @@ public final class WalDamagedException extends WalException {
   private final String file;
   private final long offset;
   private final String reason;
+  private final boolean isUnreadable;
 
   public WalDamagedException(String file, long offset, String reason) {
     super(
@@ -28,10 +29,20 @@ public final class WalDamagedException extends WalException {
     this.file = file;
     this.offset = offset;
     this.reason = reason;
+    this.isUnreadable = false;
   }
 
   public WalDamagedException(UnreadableBlockException block) {
-    this(block.file(), block.offset(), "the disk cannot read it: " + block.getCause());
+    super("write-ahead log is unreadable: " + block.getMessage(), null);
+    this.file = block.file();
+    this.offset = block.offset();
+    this.reason = "the disk cannot read it: " + block.getCause();
+    this.isUnreadable = true;
+  }
+
+  /** Returns whether a read has failed, so that the data itself may be intact. */
+  public boolean isUnreadable() {
+    return isUnreadable;
   }
 
   /** Returns the name of the damaged or missing file. */

@@ -48,6 +48,9 @@ public final class SimulatedDirectory {
     /** Called before a call that changes nothing, such as opening a file. */
     default void access() throws IOException {}
 
+    /** Called before an open file is read. */
+    default void read(String file, long position) throws IOException {}
+
     default long usableBytes() {
       return Long.MAX_VALUE;
     }
@@ -299,7 +302,8 @@ public final class SimulatedDirectory {
     }
 
     @Override
-    public int read(long position, byte[] target, int offset, int length) {
+    public int read(long position, byte[] target, int offset, int length) throws IOException {
+      guard.read(name, position);
       int count = (int) Math.max(0, Math.min(length, content.bytes.length - position));
       if (count > 0) {
         System.arraycopy(content.bytes, (int) position, target, offset, count);
