@@ -30,7 +30,7 @@ public interface DurableState {
    * the last commit.
    *
    * @param place opaque bytes that record how far the log is applied. They also contain the group's
-   *     own data, such as its sessions and timers
+   *     own data, such as its sessions and timers. They can change although no command was applied
    * @throws IOException if nothing was made durable; the member tries again later
    */
   void commit(byte[] place) throws IOException;

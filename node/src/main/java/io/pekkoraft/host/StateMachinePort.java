@@ -5,6 +5,7 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.SlowQueries;
+import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import java.util.ArrayDeque;
@@ -114,6 +115,10 @@ final class StateMachinePort {
 
   KeyRoom keyRoom() {
     return applier.keyRoom();
+  }
+
+  VerdictInStore verdictInStore() {
+    return applier.verdictInStore();
   }
 
   long storedBytes() {

@@ -57,6 +57,8 @@ public final class Applier {
   /** The state machine's own store, or null if the state is only in memory. */
   private final @Nullable OwnStore store;
 
+  private final VerdictInStore verdictInStore = new VerdictInStore();
+
   private EffectRunner effectRunner = new EffectRunner();
   private ProtocolState own = new ProtocolState();
   private volatile KeyRoom keyRoom = KeyRoom.UNUSED;
@@ -75,7 +77,7 @@ public final class Applier {
     this.writing = new StateWriting(machine, files);
     DurableState durable = machine.store();
     this.answers = new QueryAnswers(machine, durable);
-    this.store = durable == null ? null : new OwnStore(durable, machine, group);
+    this.store = durable == null ? null : new OwnStore(durable, machine, group, verdictInStore);
   }
 
   /**
@@ -101,6 +103,11 @@ public final class Applier {
   /** Returns the size of the state machine's store, or 0 if it has no store. Thread-safe. */
   public long storedBytes() {
     return store == null ? 0 : store.sizeBytes();
+  }
+
+  /** Returns the verdict that the state machine's store keeps, if it has a store. Thread-safe. */
+  public VerdictInStore verdictInStore() {
+    return verdictInStore;
   }
 
   /**
@@ -274,7 +281,9 @@ public final class Applier {
         // it under the group's new identity now. Until then, only a matching log entry proves that
         // the store belongs to this group, and compaction may delete that entry.
         NodeCommand marked = from.isOfThisGroup() ? null : commit(from);
-        return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
+        return marked instanceof NodeCommand.StateMachineFailed
+            ? marked
+            : applied(NO_RESULTS, index);
       }
       if (!snapshot.hasState()) {
         return failed(
@@ -354,9 +363,16 @@ public final class Applier {
   }
 
   private NodeCommand.Applied applied(int[] results) {
+    return applied(results, appliedIndex + 1);
+  }
+
+  /**
+   * @param heldFrom the lowest index at which the store's last commit is reported as held
+   */
+  private NodeCommand.Applied applied(int[] results, long heldFrom) {
     keyRoom = own.sessions().keyRoom(machine.varyingResults());
     machine.sessionsUse(own.sessions().bytes(), keyRoom.limitBytes(), own.sessions()::knowsKey);
-    StatePosition ahead = store == null ? null : store.commitAfter(appliedIndex);
+    StatePosition ahead = store == null ? null : store.commitWith(heldFrom);
     return new NodeCommand.Applied(
         appliedIndex,
         own.logTimeNanos(),

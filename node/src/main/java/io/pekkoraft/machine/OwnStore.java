@@ -9,6 +9,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,6 +28,7 @@ final class OwnStore {
   private final DurableState state;
   private final MachineAdapter machine;
   private final GroupIdentity group;
+  private final VerdictInStore verdict;
 
   /** The position of the last commit, or null until the store is opened. */
   private @Nullable StatePosition stored;
@@ -35,7 +37,9 @@ final class OwnStore {
   private @Nullable BackgroundCommit background;
   private volatile long sizeBytes;
 
-  OwnStore(DurableState state, MachineAdapter machine, GroupIdentity group) {
+  OwnStore(
+      DurableState state, MachineAdapter machine, GroupIdentity group, VerdictInStore verdict) {
+    this.verdict = verdict;
     this.state = state;
     this.machine = machine;
     this.group = group;
@@ -74,9 +78,9 @@ final class OwnStore {
     return stored != null && stored.group().equals(group);
   }
 
-  /** Returns the last commit if it is ahead of the given index, otherwise null. */
-  @Nullable StatePosition commitAfter(long index) {
-    return stored != null && stored.index() > index ? stored : null;
+  /** Returns the last commit if it includes the given index, otherwise null. */
+  @Nullable StatePosition commitWith(long index) {
+    return stored != null && stored.index() >= index ? stored : null;
   }
 
   /**
@@ -101,6 +105,11 @@ final class OwnStore {
     UnknownVersionException.check(found.own().version(), machine);
     machine.useVersion(found.own().version());
     sizeBytes = state.sizeBytes();
+    // A recovery chooses the state to go on with, so an earlier incarnation's verdict is void.
+    verdict.setCommitted(found.group().equals(group) ? found.verdict() : null);
+    if (stored == null) {
+      verdict.opened();
+    }
     stored = found;
     usableIndex = found.index();
     return found;
@@ -132,12 +141,13 @@ final class OwnStore {
   /** Resets the commit position after a snapshot has replaced the state. */
   void forgetCommit() {
     stored = StatePosition.before(group);
+    verdict.setInForce(null);
   }
 
   /** Commits the current state, whose last applied entry has the given index and hash. */
   void commit(long index, long hash, ProtocolState own) throws IOException {
     finishBackgroundCommit();
-    StatePosition position = new StatePosition(group, index, hash, own);
+    StatePosition position = new StatePosition(group, index, hash, own, verdict.at(index));
     byte[] bytes = position.toBytes();
     StateWriting.guarded(
         () -> {
@@ -147,6 +157,7 @@ final class OwnStore {
         });
     stored = position;
     usableIndex = position.index();
+    verdict.setCommitted(position.verdict());
   }
 
   /**
@@ -159,7 +170,7 @@ final class OwnStore {
   @Nullable NodeCommand beginCommit(
       long index, long hash, ProtocolState own, Consumer<Supplier<NodeCommand>> beside) {
     finishBackgroundCommit();
-    StatePosition position = new StatePosition(group, index, hash, own);
+    StatePosition position = new StatePosition(group, index, hash, own, verdict.at(index));
     PreparedCommit prepared;
     try {
       StateWriting.guarded(() -> sizeBytes = state.sizeBytes());
@@ -174,9 +185,17 @@ final class OwnStore {
     stored = position;
     usableIndex = index;
     if (prepared == null) {
+      verdict.setCommitted(position.verdict());
       return new NodeCommand.SnapshotTaken(index, "", 0, "");
     }
-    background = new BackgroundCommit(index, prepared);
+    StoredVerdict included = position.verdict();
+    background =
+        new BackgroundCommit(
+            index,
+            () -> {
+              prepared.complete();
+              verdict.setCommitted(included);
+            });
     beside.accept(background::finish);
     return null;
   }

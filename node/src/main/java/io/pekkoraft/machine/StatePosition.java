@@ -2,11 +2,13 @@ package io.pekkoraft.machine;
 
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log position and the protocol state (sessions, timers, effects and log time) of a state
@@ -15,13 +17,19 @@ import java.io.IOException;
  *
  * @param index the last entry that the state includes
  * @param hash chain hash of that entry
+ * @param verdict the verdict against a result that the state includes, or null if there is none
  */
-public record StatePosition(GroupIdentity group, long index, long hash, ProtocolState own) {
+public record StatePosition(
+    GroupIdentity group,
+    long index,
+    long hash,
+    ProtocolState own,
+    @Nullable StoredVerdict verdict) {
   private static final int VERSION = 1;
 
   /** Returns the position of an empty store. */
   static StatePosition before(GroupIdentity group) {
-    return new StatePosition(group, 0, ChainHash.EMPTY, new ProtocolState());
+    return new StatePosition(group, 0, ChainHash.EMPTY, new ProtocolState(), null);
   }
 
   byte[] toBytes() throws IOException {
@@ -33,7 +41,8 @@ public record StatePosition(GroupIdentity group, long index, long hash, Protocol
     out.writeLong(group.incarnation());
     out.writeLong(index);
     out.writeLong(hash);
-    SessionSnapshot.write(own, out, nothing -> {});
+    SessionSnapshot.write(
+        own, out, rest -> rest.write(verdict == null ? new byte[0] : verdict.toBytes()));
     return bytes.toByteArray();
   }
 
@@ -54,7 +63,12 @@ public record StatePosition(GroupIdentity group, long index, long hash, Protocol
     } catch (IllegalArgumentException wrong) {
       throw new IOException("the state machine's store returned an invalid position", wrong);
     }
-    return new StatePosition(group, in.readLong(), in.readLong(), SessionSnapshot.read(in).own());
+    long index = in.readLong();
+    long hash = in.readLong();
+    SessionSnapshot.Parts parts = SessionSnapshot.read(in);
+    byte[] rest = parts.state().readAllBytes();
+    return new StatePosition(
+        group, index, hash, parts.own(), rest.length == 0 ? null : StoredVerdict.fromBytes(rest));
   }
 
   /** Returns whether this position is after the snapshot, or at its index with the same hash. */

@@ -283,8 +283,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param version the version of the state machine that is active at {@code index}
    * @param results one result hash for each of the latest entries; empty after a restore
    * @param heldIndex the last index in the state machine's own store if the store is ahead of
-   *     {@code index}, and otherwise 0. The entry at {@code heldIndex} is committed, even if this
-   *     member's commit index is lower
+   *     {@code index} or has kept its state in a restore, and otherwise 0. The entry at {@code
+   *     heldIndex} is committed, even if this member's commit index is lower
    * @param heldHash the chain hash of the entry at {@code heldIndex}
    * @param epoch the latest epoch that is recorded in the log, or 0 if there is none
    * @param needsEpoch whether the state needs the current epoch to be recorded in the log

@@ -7,6 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -287,6 +288,11 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public long storedIndex() {
     return Applier.NO_STORE;
+  }
+
+  @Override
+  public VerdictInStore verdictInStore() {
+    return new VerdictInStore();
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.pekkoraft.simulated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.DurableState;
+import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
@@ -26,11 +28,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -45,21 +49,27 @@ final class ContradictedMemberTest {
 
   private final Set<String> edited = new HashSet<>();
   private final Map<String, RuntimeException> throwsOnce = new HashMap<>();
+  private final Map<String, Commit> databases = new HashMap<>();
+  private final Set<String> failsOneCommit = new HashSet<>();
+  private boolean hasDatabases;
   private final ThreeMembers group =
       new ThreeMembers(
           ApplicationTestKit.of(
                   system -> {
                     String id = system.settings().config().getString("pekko-raft.node.id");
-                    PekkoRaft.get(system).start(ThreeMembers.GROUP, new Counter(id));
+                    PekkoRaft.get(system)
+                        .start(
+                            ThreeMembers.GROUP,
+                            hasDatabases ? new StoredCounter(id) : new Counter(id));
                   })
               .config("pekko-raft.retained-log-bytes = 1 MiB")
               .toleratingLossyStates());
 
   /** Commands other than {@link #COUNT} have an empty result, whatever the state is. */
-  private final class Counter implements StateMachine {
-    private final String id;
+  private class Counter implements StateMachine {
+    final String id;
     private final int step;
-    private int count;
+    int count;
 
     Counter(String id) {
       this.id = id;
@@ -92,6 +102,39 @@ final class ContradictedMemberTest {
     @Override
     public void restore(InputStream in) throws IOException {
       count = new DataInputStream(in).readInt();
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Commit(int count, byte[] place) {}
+
+  /** Has its database outside the data directory. */
+  private final class StoredCounter extends Counter implements DurableState {
+    StoredCounter(String id) {
+      super(id);
+    }
+
+    @Override
+    public void commit(byte[] place) {
+      databases.put(id, new Commit(count, place));
+    }
+
+    @Override
+    public PreparedCommit prepareCommit(byte[] place) {
+      Commit commit = new Commit(count, place);
+      return () -> {
+        if (failsOneCommit.remove(id)) {
+          throw new IOException("No space left on device");
+        }
+        databases.put(id, commit);
+      };
+    }
+
+    @Override
+    public byte @Nullable [] rollback() {
+      Commit last = databases.get(id);
+      count = last == null ? 0 : last.count();
+      return last == null ? null : last.place();
     }
   }
 
@@ -268,6 +311,146 @@ final class ContradictedMemberTest {
       restart(together.split(",", -1));
     }
 
+    assertThat(counts()).containsExactly("1", "1", "1");
+  }
+
+  private void useDatabases() {
+    hasDatabases = true;
+    restart("a", "b", "c");
+    lead("a");
+  }
+
+  /** The member rejoins as a new one, and keeps its database. */
+  private void loseLog(String id, String how) {
+    long before = group.cluster.on(id, any -> group.member(id).identity().incarnation());
+    if (how.equals("empty directory")) {
+      replaceDisk(id);
+    } else {
+      group.cluster.crash(id);
+      group.cluster.machine(id).disk().damageOldestSegment();
+      group.cluster.start(id);
+      group.cluster.elapse(Duration.ofSeconds(20));
+    }
+    long after = group.cluster.on(id, any -> group.member(id).identity().incarnation());
+    assertThat(after).isNotEqualTo(before);
+    assertThat(group.status("a").configuration().isVoter(NodeId.of(id))).isTrue();
+  }
+
+  /** The database of c gets the wrong count before any other member can contradict it. */
+  private void commitWrongCountUnnoticed() {
+    rollOut("c");
+    group.cluster.crash("b");
+    group.ask("a", member -> member.propose(COUNT, ThreeMembers.TIMEOUT));
+    settle();
+    snapshot("c");
+    assertThat(countAt("c")).isEqualTo("10");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "empty directory, after the verdict, false",
+    "empty directory, before the verdict, true",
+    "damaged log, after the verdict, true",
+    "damaged log, before a failed commit, false"
+  })
+  void a_wrong_database_keeps_a_new_member_out_until_it_is_moved_aside(
+      String loss, String committed, boolean restarts) {
+    useDatabases();
+    Runnable step = restarts ? () -> restart("c") : this::settle;
+    if (committed.equals("after the verdict")) {
+      contradictC();
+      step.run();
+      snapshot("c");
+    } else {
+      commitWrongCountUnnoticed();
+      if (committed.equals("before a failed commit")) {
+        failsOneCommit.add("c");
+      }
+      group.cluster.start("b");
+      group.cluster.elapse(Duration.ofSeconds(20));
+      assertThat(failsOneCommit).isEmpty();
+    }
+    assertThat(counts()).containsExactly("1", "1", OUT);
+    edited.clear();
+    step.run();
+
+    for (int losses = 0; losses < 2; losses++) {
+      loseLog("c", loss);
+      assertThat(counts()).containsExactly("1", "1", OUT);
+      step.run();
+      snapshot("c");
+      assertThat(counts()).containsExactly("1", "1", OUT);
+      assertThat(databases.get("c")).extracting(Commit::count).isEqualTo(10);
+    }
+
+    group.cluster.crash("c");
+    databases.remove("c");
+    group.cluster.start("c");
+    settle();
+    assertThat(counts()).containsExactly("1", "1", "1");
+    step.run();
+    assertThat(counts()).containsExactly("1", "1", "1");
+  }
+
+  /** A database that is as new as the snapshot keeps its state, and an older one is replaced. */
+  @ParameterizedTest
+  @CsvSource({"0, out", "50, 1"})
+  void a_new_member_with_a_wrong_database_returns_only_if_a_snapshot_replaces_it(
+      int laterWrites, String count) {
+    useDatabases();
+    contradictC();
+    writeOthers(300, 10_000);
+    settle();
+    snapshot("c");
+    writeOthers(laterWrites, 1);
+    for (String id : List.of("a", "b")) {
+      snapshot(id);
+      group.ask(id, member -> member.staleBackup(ThreeMembers.TIMEOUT)); // writes a snapshot file
+    }
+    edited.clear();
+
+    loseLog("c", "empty directory");
+    assertThat(counts()).containsExactly("1", "1", count);
+    restart("c");
+    assertThat(counts()).containsExactly("1", "1", count);
+  }
+
+  @Test
+  void a_rollback_repairs_a_database_that_has_not_committed_the_wrong_result() {
+    useDatabases();
+    snapshot("c");
+    contradictC();
+    edited.clear();
+    restart("c");
+    assertThat(counts()).containsExactly("1", "1", "1");
+
+    snapshot("c");
+    loseLog("c", "damaged log");
+    assertThat(counts()).containsExactly("1", "1", "1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void the_right_database_serves_again_after_the_majority_is_rolled_back(boolean losesLogFirst) {
+    useDatabases();
+    edited.addAll(List.of("a", "b"));
+    restart("a", "b");
+    lead("a");
+    write(COUNT);
+    settle();
+    snapshot("c");
+    assertThat(countAt("c")).isEqualTo(OUT);
+    if (losesLogFirst) {
+      loseLog("c", "empty directory");
+      assertThat(countAt("c")).isEqualTo(OUT);
+    }
+
+    edited.clear();
+    restart("a", "b");
+    assertThat(counts()).containsExactly("1", "1", "1");
+    assertThat(new String(Objects.requireNonNull(databases.get("c")).place(), UTF_8))
+        .doesNotContain("verdict");
+    loseLog("c", "empty directory");
     assertThat(counts()).containsExactly("1", "1", "1");
   }
 }

@@ -322,7 +322,7 @@ public final class Applying {
     return isReceived
         && applied.index() == base
         && applied.results().length == 0
-        && applied.heldIndex() == 0; // a store that is ahead of the snapshot keeps its state
+        && applied.heldIndex() == 0; // a store that reaches the snapshot keeps its state
   }
 
   /** Replaces the state with a received snapshot, and keeps the log. */

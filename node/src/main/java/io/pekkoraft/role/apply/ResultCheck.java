@@ -3,6 +3,7 @@ package io.pekkoraft.role.apply;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.ResultHashes;
+import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects commands whose results on this member differ from those on the leader. The member is
  * <em>outvoted</em> if the leader then reports that a majority agrees on a result that differs from
- * this member's. This class keeps that verdict on disk, and {@link ResultHashes} says when it ends.
+ * this member's. This class keeps that verdict on disk, in a file and as a {@link VerdictInStore},
+ * and {@link ResultHashes} says when it ends.
  */
 public final class ResultCheck {
   /**
@@ -54,6 +56,9 @@ public final class ResultCheck {
    */
   private long replacedAt;
 
+  /** Whether the state machine has reported a state in this run, so that its store is open. */
+  private boolean hasState;
+
   private record LeaderResults(NodeId leader, Heartbeat heartbeat) {}
 
   public ResultCheck(NodeContext node, NodePorts ports, Applying applying, Forwards forwards) {
@@ -78,12 +83,34 @@ public final class ResultCheck {
     StoredVerdict verdict = ports.storedVerdict();
     stored = verdict;
     if (verdict != null && !log.fresh() && !hasReceivedStateAfter(verdict, log)) {
-      hashes.resume(verdict);
-      forwards.distrustOwnResults(true);
-      hashes.outvotedBy().stream()
-          .findFirst()
-          .ifPresent(other -> node.observer().resultsDiffer(verdict.index(), other));
+      resume(verdict);
     }
+  }
+
+  private void resume(StoredVerdict verdict) {
+    hashes.resume(verdict);
+    tellStore();
+    forwards.distrustOwnResults(true);
+    hashes.outvotedBy().stream()
+        .findFirst()
+        .ifPresent(other -> node.observer().resultsDiffer(verdict.index(), other));
+  }
+
+  /** Takes over the verdict in a store that has outlived the data directory. */
+  private void resumeVerdictOfStore() {
+    StoredVerdict verdict = ports.verdictInStore().committed();
+    if (verdict != null && !hashes.isOutvoted()) {
+      resume(verdict);
+      node.observer()
+          .alarm(
+              "the state machine's store has a result that a majority has contradicted. If the"
+                  + " majority is right, stop this member, move the store aside, and start the"
+                  + " member with an empty store and an empty data directory");
+    }
+  }
+
+  private void tellStore() {
+    ports.verdictInStore().setInForce(replacedAt > 0 ? null : hashes.verdict());
   }
 
   /** A snapshot that includes a result which this member has computed must have come later. */
@@ -103,6 +130,9 @@ public final class ResultCheck {
     if (!Objects.equals(stored, hashes.verdict())) {
       stored = hashes.verdict();
       ports.storeVerdict(stored);
+      if (hasState) {
+        tellStore();
+      }
       forwards.distrustOwnResults(hashes.differs());
     }
   }
@@ -111,11 +141,16 @@ public final class ResultCheck {
     if (node.isWitness()) { // a witness has no results
       return;
     }
+    if (!hasState) {
+      hasState = true;
+      resumeVerdictOfStore();
+    }
     long before = hashes.newest();
     hashes.applied(applied, node.state().log().firstIndex());
     if (hashes.isOutvoted() && applying.confirmsReceivedState(applied)) {
       replacedAt = applied.index();
     }
+    tellStore();
     if (ahead != null && !hashes.isOutvoted()) {
       compareSingles(ahead, before);
     }

@@ -304,7 +304,10 @@ public final class LogCompaction implements Applying.Listener {
 
   private void takeIfWanted() {
     NodeState state = node.state();
-    if (taking || applying.appliedIndex() <= state.snapshotIndex()) {
+    long stored = ports.storedIndex();
+    boolean updatesVerdict =
+        applying.appliedIndex() >= stored && ports.verdictInStore().isOutdated(stored);
+    if (taking || (applying.appliedIndex() <= state.snapshotIndex() && !updatesVerdict)) {
       return;
     }
     boolean isAskedFor =
@@ -312,7 +315,7 @@ public final class LogCompaction implements Applying.Listener {
     boolean isNeeded =
         !budget.keepsDisputedLog()
             && (isDue(state) || budget.needsSnapshot(applying.appliedIndex(), followerCatchesUp));
-    if ((isAskedFor || budget.isUnwritable() || isNeeded)
+    if ((isAskedFor || updatesVerdict || budget.isUnwritable() || isNeeded)
         && mayTake()
         && applying.requestStoreCommit()) {
       taking = true;

@@ -5,6 +5,7 @@ import io.pekkoraft.persistence.file.KeyValueText;
 import io.pekkoraft.persistence.file.KeyValueText.Line;
 import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records that a majority has contradicted a result of this member's state machine. The record is a
- * file beside the snapshots, because it concerns the state and not the log.
+ * file beside the snapshots, because it concerns the state and not the log. A state machine's own
+ * store has a copy.
  *
  * @param index the entry whose result is disputed
  * @param majority the members that agreed on another result
@@ -46,6 +48,21 @@ public record StoredVerdict(
     try {
       List<Line> lines = TEXT.read(directory, FILE);
       return lines.isEmpty() ? null : parse(lines);
+    } catch (IllegalArgumentException damaged) {
+      return UNREADABLE;
+    }
+  }
+
+  /** Returns the text of the file, without its checksum. */
+  public byte[] toBytes() {
+    return TEXT.format(lines()).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Reads the result of {@link #toBytes}. */
+  public static StoredVerdict fromBytes(byte[] bytes) {
+    try {
+      List<Line> lines = TEXT.parse(new String(bytes, StandardCharsets.UTF_8));
+      return lines.isEmpty() ? UNREADABLE : parse(lines);
     } catch (IllegalArgumentException damaged) {
       return UNREADABLE;
     }

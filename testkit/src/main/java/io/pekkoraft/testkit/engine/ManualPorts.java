@@ -6,6 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -256,6 +257,11 @@ public final class ManualPorts implements NodePorts, NodeObserver {
   @Override
   public KeyRoom keyRoom() {
     return KeyRoom.UNUSED;
+  }
+
+  @Override
+  public VerdictInStore verdictInStore() {
+    return new VerdictInStore();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -236,6 +237,11 @@ public final class SimulatedProcess implements NodePorts {
   @Override
   public KeyRoom keyRoom() {
     return machine.keyRoom();
+  }
+
+  @Override
+  public VerdictInStore verdictInStore() {
+    return machine.verdictInStore();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.MachineAdapter;
 import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.VaryingResults;
+import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.KeyRoom;
@@ -93,6 +94,10 @@ final class SimulatedStateMachine {
 
   KeyRoom keyRoom() {
     return applier.keyRoom();
+  }
+
+  VerdictInStore verdictInStore() {
+    return applier.verdictInStore();
   }
 
   long storedBytes() {

@@ -5,6 +5,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.KeyRoom;
@@ -71,6 +72,11 @@ final class ScriptedPorts implements NodePorts {
   @Override
   public long storedIndex() {
     return delegate.storedIndex();
+  }
+
+  @Override
+  public VerdictInStore verdictInStore() {
+    return delegate.verdictInStore();
   }
 
   @Override
