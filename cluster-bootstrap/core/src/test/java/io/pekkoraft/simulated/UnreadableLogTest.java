@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -239,6 +240,26 @@ class UnreadableLogTest {
     cluster.crash("c");
     cluster.elapse(Duration.ofSeconds(5));
     assertThat(count("quiet")).isEqualTo(2);
+  }
+
+  /** A member reads its snapshot only after it has read its log and become a follower. */
+  @Test
+  void a_snapshot_that_stays_unreadable_on_one_member_is_replaced() {
+    start(3, "");
+    for (int i = 0; i < 20; i++) {
+      write("busy", 4 << 10);
+    }
+    Disk disk = disk("b");
+    BooleanSupplier isReplaced =
+        () -> disk.directories("/data").stream().anyMatch(it -> it.contains("set-aside"));
+    disk.failReads(file -> file.contains("/snapshots/") && !isReplaced.getAsBoolean());
+    restart(List.of("b"));
+
+    cluster.await("a rejoin", RETURNS_WITHIN, isReplaced);
+
+    awaitReady();
+    assertThat(hasSetAsideLog(disk)).isFalse();
+    assertThat(count("busy")).isEqualTo(21);
   }
 
   @Test

@@ -1,6 +1,9 @@
 package io.pekkoraft.cluster.member;
 
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.cluster.member.MemberState.Rejoining;
+import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.persistence.wal.WalStores;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,10 +16,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.event.Level;
 
 /**
- * Handles a member whose log or snapshot descriptor cannot be read. A bad block looks like an
- * outage of storage that all members share, so <b>unreadable data is given up only if the group
- * works without it</b>. Until then the member keeps its identity, and starts again when it can read
- * its data.
+ * Handles a member whose log, snapshot or snapshot descriptor cannot be read. A bad block looks
+ * like an outage of storage that all members share, so <b>unreadable data is given up only if the
+ * group works without it</b>. Until then the member keeps its identity, and starts again when it
+ * can read its data.
  *
  * <p>The member rejoins when two surveys in a row have found a leader, and the data was unreadable
  * between them. A rejoin sets aside the log that all groups of the process share, so it also waits
@@ -82,13 +85,36 @@ final class UnreadableLog {
     }
   }
 
-  /** Ends the trouble, because the member or its replacement has read its log. */
+  /** Notes that the member or its replacement has read its log. */
   void wasRead() {
     if (isTroubled) {
+      here.needLog().remove(group());
+      here.mayBlock().execute(this::awaitSnapshot);
+    }
+  }
+
+  /** Ends the trouble when the member has restored its snapshot, which may be unreadable too. */
+  private void awaitSnapshot() {
+    HostedMember run = lifecycle.state().run();
+    if (run != null && lifecycle.state().isRunning()) {
+      var unused = run.status().thenAcceptAsync(this::onStatus, here.mayBlock());
+    }
+  }
+
+  private void onStatus(RaftStatus status) {
+    boolean isUp = status.role() != Role.RECOVERING && status.role() != Role.FAILED;
+    if (!isUp || status.appliedIndex() < status.snapshotIndex()) {
+      afterPause(this::awaitSnapshot);
+    } else if (isTroubled && lifecycle.state().isRunning()) {
       isTroubled = false;
       isLed = false;
-      here.needLog().remove(group());
       lifecycle.log(Level.WARN, group() + ": this member can read its data again");
+    }
+  }
+
+  private void afterPause(Runnable task) {
+    if (!lifecycle.isStopping()) {
+      here.system().scheduler().scheduleOnce(PAUSE, task, here.system().executionContext());
     }
   }
 
@@ -104,17 +130,14 @@ final class UnreadableLog {
    * @param hasJustFailed true in the first round after the member has tried to read its data
    */
   private void askLater(Rejoining waiting, String reason, boolean hasJustFailed) {
-    Runnable ask =
+    afterPause(
         () -> {
           var unused =
               survey
                   .isLedWithout(membership.identity())
                   .thenAcceptAsync(
                       led -> decide(waiting, reason, hasJustFailed, led), here.mayBlock());
-        };
-    if (!lifecycle.isStopping()) {
-      here.system().scheduler().scheduleOnce(PAUSE, ask, here.system().executionContext());
-    }
+        });
   }
 
   private void decide(Rejoining waiting, String reason, boolean hasJustFailed, boolean led) {
