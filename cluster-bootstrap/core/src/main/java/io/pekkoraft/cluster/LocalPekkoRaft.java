@@ -61,6 +61,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -120,7 +121,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             () -> isEnding,
             mark == null ? WriteGate.OPEN : mark,
             this::mayTell,
-            new ConcurrentSkipListMap<>());
+            new ConcurrentSkipListMap<>(),
+            new ConcurrentSkipListSet<>());
     restoreCheck = data == null || mark == null ? null : RestoreCheck.begin(here, data, mark);
     groups = new LocalGroups(here, data, restoreCheck);
     forming = new GroupForming(here, groups);

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Asks the other processes whether a group works without this process's member. Thread-safe. */
@@ -22,9 +21,6 @@ final class LeaderSurvey {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final ProcessContext here;
-
-  /** The addresses that earlier answers have named. The settings may lack members that joined. */
-  private final Set<String> learned = ConcurrentHashMap.newKeySet();
 
   LeaderSurvey(ProcessContext here) {
     this.here = here;
@@ -36,7 +32,7 @@ final class LeaderSurvey {
    */
   CompletionStage<Boolean> isLedWithout(Identity own) {
     Set<String> processes = new TreeSet<>(here.book().addresses().values());
-    processes.addAll(learned);
+    processes.addAll(here.surveyed());
     processes.removeAll(List.of(here.address(), ""));
     List<RaftStatus> answers = new CopyOnWriteArrayList<>();
     return CompletableFuture.allOf(
@@ -54,7 +50,11 @@ final class LeaderSurvey {
               if (answer instanceof RemoteAnswer.Status other
                   && other.status().group().cluster().equals(own.cluster())) {
                 answers.add(other.status());
-                other.status().configuration().members().forEach(it -> learned.add(it.address()));
+                other
+                    .status()
+                    .configuration()
+                    .members()
+                    .forEach(it -> here.surveyed().add(it.address()));
               }
             });
   }

@@ -10,6 +10,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.transport.AddressBook;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -29,6 +30,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * @param mayTell whether the process at an address may learn the epochs of this process's groups
  * @param needLog for each group whose member here could not read the log, whether the group may
  *     still need that log; see {@link UnreadableLog}
+ * @param surveyed the addresses that the answers to any group's {@link LeaderSurvey} have named.
+ *     The settings may list no node that still has a member of a particular group
  */
 public record ProcessContext(
     ActorSystem<?> system,
@@ -41,7 +44,8 @@ public record ProcessContext(
     BooleanSupplier isEnding,
     WriteGate writeGate,
     Predicate<String> mayTell,
-    Map<String, BooleanSupplier> needLog) {
+    Map<String, BooleanSupplier> needLog,
+    Set<String> surveyed) {
 
   /**
    * Returns the context for one member. The founders of its group may differ from the process's
@@ -70,7 +74,8 @@ public record ProcessContext(
         isEnding,
         writeGate,
         mayTell,
-        needLog);
+        needLog,
+        surveyed);
   }
 
   /** Returns the executor for file operations and calls to a state machine. */

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,27 @@ class PlacementAfterLossTest {
                     .update(
                         table -> new PlacementTable(table.nodes(), partitions, null, null),
                         LIMIT)));
+  }
+
+  /** The settings of e list only the founders, and none of them has a member of the partition. */
+  @Test
+  void a_node_with_an_unreadable_log_rejoins_a_partition_that_has_left_the_founders() {
+    try (PlacedJournal journal = new PlacedJournal(2)) {
+      journal.add("def");
+      journal.settle();
+      journal.append("a", "1");
+      assertThat(journal.onDisk("e")).isNotEmpty().doesNotContainAnyElementsOf(journal.onDisk("a"));
+      Disk disk = journal.cluster.machine("e").disk();
+      BooleanSupplier rejoins =
+          () -> disk.directories("/data").stream().anyMatch(it -> it.contains("set-aside"));
+      disk.failReads(file -> file.endsWith(".wal") && !rejoins.getAsBoolean());
+      journal.restart("e");
+
+      journal.cluster.await("a rejoin", Duration.ofSeconds(30), rejoins);
+
+      journal.settle();
+      assertThat(journal.append("e", "2")).containsOnly("12");
+    }
   }
 
   @Test
