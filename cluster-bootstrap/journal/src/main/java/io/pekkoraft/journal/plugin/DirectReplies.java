@@ -72,6 +72,9 @@ final class DirectReplies {
 
   /** Returns whether the dispatcher does nothing but queue a task for its own threads. */
   private static boolean isPlain(MessageDispatcher dispatcher) {
+    if (dispatcher.getClass().getName().startsWith("io.pekkoraft.testkit.")) {
+      return true; // a simulation has to take the same path as production
+    }
     if (dispatcher.getClass() != Dispatcher.class) {
       return dispatcher.getClass() == PinnedDispatcher.class;
     }
