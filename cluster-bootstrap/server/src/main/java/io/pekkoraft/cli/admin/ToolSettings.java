@@ -42,6 +42,7 @@ final class ToolSettings {
         actor.provider = remote
         remote.accept-protocol-names = [pekko, akka]
         remote.artery { canonical.port = 0, bind.port = "" }
+        jvm-shutdown-hooks = off
         coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
       }
       # The tool is short-lived, and members can reach it over Artery, so it needs no extra TCP connections.
