@@ -2,6 +2,7 @@ package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.observe.GroupLogs;
+import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +59,7 @@ final class ShutdownOrder {
         last,
         "pekko-raft-stop",
         () -> {
-          TerminationHook.register(
-              system, () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
+          TerminationHook.register(system, () -> stopAll(system, ending.groups(), stop));
           // A leadership may have returned. The hook is too late for it: Artery closes then, and
           // the JVM may exit first if an actor hangs or terminate-actor-system is off.
           return transferAll(GroupLogs.of(system), ending.groups(), stop.dividedBy(2));
@@ -94,13 +94,14 @@ final class ShutdownOrder {
                     }));
   }
 
+  /** A stop that the application has begun keeps its own timeout, so the wait needs a deadline. */
   private static CompletionStage<Done> stopAll(
-      GroupLogs logs, List<? extends RaftMember> groups, Duration timeout) {
+      ActorSystem<?> system, List<? extends RaftMember> groups, Duration timeout) {
+    GroupLogs logs = GroupLogs.of(system);
     return each(
         groups,
         group ->
-            group
-                .stop(timeout)
+            Deadlines.fail(system, group.stop(timeout).toCompletableFuture().copy(), timeout)
                 .exceptionally(
                     slow -> {
                       logs.log(

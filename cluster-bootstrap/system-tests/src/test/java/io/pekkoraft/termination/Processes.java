@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,7 +76,10 @@ final class Processes implements AutoCloseable {
   static void terminate(List<? extends ActorSystem<?>> systems) {
     systems.forEach(ActorSystem::terminate);
     for (ActorSystem<?> system : systems) {
-      system.getWhenTerminated().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
+      Waiting.until(
+          Waiting.await("the actor system has terminated").atMost(Duration.ofMinutes(1)),
+          system.getWhenTerminated().toCompletableFuture()::isDone,
+          system::printTree);
     }
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.replicated.Replicated;
@@ -236,6 +237,25 @@ class TerminationIT {
         Waiting.await("the start has ended").atMost(Processes.PATIENCE).until(started::isDone);
       }
       processes.awaitRelease();
+    }
+  }
+
+  @Test
+  void a_termination_does_not_wait_for_the_timeout_of_an_earlier_stop() throws IOException {
+    try (Processes processes = new Processes(temp, "a", "b")) {
+      ActorSystem<Void> system = processes.start("a", PATIENT);
+      ActorSystem<Void> other = processes.start("b", ABRUPT);
+      var sum = PekkoRaft.get(system).start(SUM);
+      var unused = PekkoRaft.get(other).start(SUM);
+      sum.ask(1L).toCompletableFuture().join();
+      Processes.terminate(List.of(other));
+      RaftMember member = PekkoRaft.get(system).group(SUM.name()).orElseThrow();
+      var request = member.propose(new byte[1], PublicCalls.TIMEOUT).toCompletableFuture();
+      var stop = member.stop(PublicCalls.TIMEOUT).toCompletableFuture();
+
+      Processes.terminate(List.of(system));
+
+      Waiting.await("both stages have ended").until(() -> request.isDone() && stop.isDone());
     }
   }
 
