@@ -140,7 +140,7 @@ public final class Applier {
     if (stopped == null && store != null && !store.isOpen()) {
       failure = open(store, entries);
     } else if (stopped == null && store == null && appliedIndex == 0 && initialState == null) {
-      initialState = writing.inMemory(own);
+      initialState = new SnapshotSource.Live(machine, own).inMemory();
     }
     Set<Long> skipped = SkippedEntry.indexesIn(entries);
     int[] results = new int[entries.size()];

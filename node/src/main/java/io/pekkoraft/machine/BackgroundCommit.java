@@ -33,7 +33,7 @@ final class BackgroundCommit {
 
   private NodeCommand complete() {
     try {
-      StateWriting.guarded(
+      StateCalls.guarded(
           () -> {
             prepared.complete();
             return prepared;

@@ -149,7 +149,7 @@ final class OwnStore {
     finishBackgroundCommit();
     StatePosition position = new StatePosition(group, index, hash, own, verdict.at(index));
     byte[] bytes = position.toBytes();
-    StateWriting.guarded(
+    StateCalls.guarded(
         () -> {
           sizeBytes = state.sizeBytes();
           state.commit(bytes);
@@ -173,8 +173,8 @@ final class OwnStore {
     StatePosition position = new StatePosition(group, index, hash, own, verdict.at(index));
     PreparedCommit prepared;
     try {
-      StateWriting.guarded(() -> sizeBytes = state.sizeBytes());
-      prepared = StateWriting.guarded(() -> state.prepareCommit(position.toBytes()));
+      StateCalls.guarded(() -> sizeBytes = state.sizeBytes());
+      prepared = StateCalls.guarded(() -> state.prepareCommit(position.toBytes()));
     } catch (IOException e) {
       return new NodeCommand.SnapshotNotTaken(e);
     } catch (VirtualMachineError fatal) {
