@@ -9,22 +9,16 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.Refusal;
-import io.pekkoraft.persistence.JournalRefusedException;
-import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Observes a member from the start of its actors until they stop. The member's actor calls this
- * observer. It tells the {@link Formation} when the members or the leader change, and when the
- * member falls asleep or wakes. After a failure, it starts a {@link Rejoin} or informs the
- * application.
+ * Passes the events of a member, from the start of its actors until they stop, to the parts of
+ * {@link LocalMember} that act on them. The member's actor calls this observer.
  */
 final class RunObserver implements NodeObserver {
 
@@ -34,18 +28,14 @@ final class RunObserver implements NodeObserver {
    */
   private static final int MESSAGES_PER_ANSWER = 20;
 
-  private static final String COULD_FORM_AGAIN =
-      "the group has other voters, but pekko-raft.node.members lists only this node. On an empty"
-          + " disk it would form a second group. Set pekko-raft.node.join = true, and list the"
-          + " other members";
-
   private final ProcessContext here;
   private final MemberLifecycle lifecycle;
   private final LocalMembership membership;
   private final Formation formation;
   private final Rejoin rejoin;
+  private final GrowthWatch growth;
+  private final RunFailure failure;
   private final AtomicInteger ofOtherGroups = new AtomicInteger();
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile Role role = Role.RECOVERING;
   private volatile boolean isDiskHanging;
 
@@ -60,6 +50,8 @@ final class RunObserver implements NodeObserver {
     this.membership = membership;
     this.formation = formation;
     this.rejoin = rejoin;
+    this.growth = new GrowthWatch(here, lifecycle, membership);
+    this.failure = new RunFailure(here, lifecycle, rejoin);
   }
 
   /**
@@ -80,14 +72,7 @@ final class RunObserver implements NodeObserver {
     here.admitted().accept(members);
     membership.membersLogged(members);
     formation.membersAre(members);
-    if (membership.listsOnlyItself()) {
-      boolean couldFormAgain =
-          membership.isSoleFounder() && !membership.isAlone() && membership.isAsConfigured();
-      if (couldFormAgain && !hasWarned.getAndSet(true)) {
-        lifecycle.log(Level.WARN, membership.identity().group() + ": " + COULD_FORM_AGAIN);
-      }
-      here.mayBlock().execute(() -> lifecycle.unlessStopped(membership::updateGrowthMark));
-    }
+    growth.membersChanged();
   }
 
   @Override
@@ -141,21 +126,7 @@ final class RunObserver implements NodeObserver {
 
   @Override
   public void failed(String reason, Throwable cause) {
-    if (here.configuration().readmitsItself() && Readmission.isUnreadable(cause)) {
-      rejoin.unreadableLog().begin(MemberState::isRunning, reason);
-      return;
-    }
-    if (here.configuration().readmitsItself() && Readmission.isNeededAfter(cause)) {
-      rejoin.begin(MemberState::isRunning, MemberLifecycle.TAKES_NO_PART + reason, "");
-      return;
-    }
-    boolean isPermanent =
-        cause instanceof DuplicateProcessException
-            || (cause instanceof JournalRefusedException refused
-                && refused.reason() == JournalRefusedException.Reason.NEEDS_READMISSION);
-    String what = MemberLifecycle.TAKES_NO_PART + reason;
-    lifecycle.report(
-        isPermanent ? OperatorException.refused(what) : OperatorException.failed(what));
+    failure.handle(reason, cause);
   }
 
   @Override
