@@ -12,6 +12,7 @@ import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.cluster.directory.DiskSpace;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent;
+import io.pekkoraft.downing.actor.ClusterIncidents;
 import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.transport.Transport;
@@ -60,7 +61,7 @@ public final class ProcessMeters {
         .ifPresent(
             interval -> fetchedBackups(FetchedBackups.of(system), interval, cluster, registry));
     if (DowningSettings.holdsLease(system.settings().config())) {
-      downing(DowningStatus.of(system), cluster, registry);
+      downing(DowningStatus.of(system), ClusterIncidents.of(system), cluster, registry);
     }
   }
 
@@ -99,7 +100,8 @@ public final class ProcessMeters {
         .register(registry);
   }
 
-  private static void downing(DowningStatus status, String cluster, MeterRegistry registry) {
+  private static void downing(
+      DowningStatus status, ClusterIncidents incidents, String cluster, MeterRegistry registry) {
     for (NodeAgent.State state : NodeAgent.State.values()) {
       Gauge.builder("pekko.raft.downing.state", () -> status.state() == state ? 1 : 0)
           .description("1 if this Cluster node's entities and singletons are in the tagged state")
@@ -107,7 +109,7 @@ public final class ProcessMeters {
           .tag(RaftMetrics.CLUSTER, cluster)
           .register(registry);
     }
-    Gauge.builder("pekko.raft.downing.stuck", () -> status.isStuckAtCut() ? 1 : 0)
+    Gauge.builder("pekko.raft.downing.stuck", () -> incidents.isStuckAtCut() ? 1 : 0)
         .description("1 on the leader while expelling cut-off nodes would lose a majority")
         .tag(RaftMetrics.CLUSTER, cluster)
         .register(registry);
@@ -123,7 +125,7 @@ public final class ProcessMeters {
         .register(registry);
     for (Expulsion.Cause cause : Expulsion.Cause.values()) {
       FunctionCounter.builder(
-              "pekko.raft.downing.expulsions", status, all -> (double) all.expulsions(cause))
+              "pekko.raft.downing.expulsions", incidents, all -> (double) all.expulsions(cause))
           .description("Expulsions from the Cluster that this node has learned of")
           .tag("cause", cause.name().toLowerCase(Locale.ROOT))
           .tag(RaftMetrics.CLUSTER, cluster)

@@ -20,7 +20,7 @@ import io.pekkoraft.cluster.member.MemberState.Degraded;
 import io.pekkoraft.cluster.member.MemberState.Stopped;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteAnswer.Founder.Stage;
-import io.pekkoraft.downing.actor.DowningStatus;
+import io.pekkoraft.downing.actor.DowningLog;
 import io.pekkoraft.host.EventStreams;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.host.Listeners;
@@ -347,7 +347,7 @@ public final class LocalMember extends MemberRequests {
                         why.queues(),
                         why.votes(),
                         why.changes()))
-            .thenApply(DowningStatus.of(here.system())::addTo)
+            .thenApply(DowningLog.of(here.system())::addTo)
             .thenApply(why -> HostReport.addTo(why, here.system()));
   }
 

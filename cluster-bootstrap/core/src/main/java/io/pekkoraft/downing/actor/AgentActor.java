@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * reports.
  */
 final class AgentActor extends AbstractBehavior<Object> {
+  private static final String WORK_ABORTED =
+      "this Cluster node shuts down before all its entities and singletons have finished, which"
+          + " delays their successors. If they need more time, raise the timeouts of the phases"
+          + " cluster-sharding-shutdown-region and cluster-exiting";
+
   /** After this many reports without a direct reply, reports go to all members. */
   private static final int MAX_UNANSWERED = 2;
 
@@ -191,7 +196,7 @@ final class AgentActor extends AbstractBehavior<Object> {
     // After prepareForFullClusterShutdown, Pekko never stops singletons, so do not warn that they
     // still run.
     if (cluster.isPreparedForFullShutdown() ? agent.hasAbortedEntities() : agent.hasAbortedWork()) {
-      status.abortedWork();
+      DowningLog.of(getContext().getSystem()).note(WORK_ABORTED, true);
     }
     return onTick();
   }

@@ -36,7 +36,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private final Downing.Groups groups;
   private final TimeAndChance clock;
   private final DowningSender sender;
-  private final DowningStatus announcer;
+  private final ClusterIncidents incidents;
   private final Arbiter arbiter;
   private final ArbiterProcess process;
   private @Nullable NodeId leader;
@@ -62,7 +62,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     this.groups = groups;
     clock = TimeAndChance.of(context.getSystem());
     sender = new DowningSender(context.getSystem());
-    announcer = DowningStatus.of(context.getSystem());
+    incidents = ClusterIncidents.of(context.getSystem());
     process = new ArbiterProcess(context.getSystem(), settings, hosted, groups, voters);
     arbiter = new Arbiter(settings.times(), process);
   }
@@ -108,9 +108,9 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     askForStatus();
     process.tick();
     Leadership leadership = group.leadership();
-    arbiter.takeExpulsions().forEach(announcer::expelled);
+    arbiter.takeExpulsions().forEach(incidents::expelled);
     if (leadership == null) {
-      announcer.cut("", false);
+      incidents.cut("", false);
       return this;
     }
     for (TableCommand command : arbiter.tick(leadership, clock.monotonicNanos())) {
@@ -119,7 +119,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
           .proposeInTerm(leadership.term(), bytes, settings.electionTimeout())
           .thenAccept(outcome -> logIfFull(command, outcome));
     }
-    announcer.cut(arbiter.describeCut(), arbiter.isStuckAtCut());
+    incidents.cut(arbiter.describeCut(), arbiter.isStuckAtCut());
     return this;
   }
 

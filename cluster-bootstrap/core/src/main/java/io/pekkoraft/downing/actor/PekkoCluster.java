@@ -274,7 +274,7 @@ final class PekkoCluster implements ClusterMembership {
 
   @Override
   public void expelled(Expulsion expulsion) {
-    DowningStatus.of(system).expelled(expulsion);
+    ClusterIncidents.of(system).expelled(expulsion);
     if (expulsion.node().equals(self())) {
       gate.onReplaced();
       isExpelledForCut = expulsion.cause() == Expulsion.Cause.CUT;

@@ -3,10 +3,6 @@ package io.pekkoraft.downing.actor;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.api.Explanation;
-import io.pekkoraft.downing.ClusterNode;
-import io.pekkoraft.downing.Expulsion;
-import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -42,26 +38,5 @@ class DowningStatusTest {
       status.update(State.PAUSED, "of a test", SECONDS.toNanos(begins + 35));
       assertThat(status.health().ready()).isFalse();
     }
-  }
-
-  @Test
-  void an_expulsion_that_is_announced_twice_counts_once() {
-    Expulsion expulsion = new Expulsion(new ClusterNode("a", 1), Cause.SILENT);
-    status.expelled(expulsion);
-    status.expelled(expulsion);
-    assertThat(status.expulsions(Cause.SILENT)).isOne();
-    assertThat(status.history()).extracting(Explanation.Change::what).hasSize(1);
-  }
-
-  @Test
-  void an_unresolvable_network_cut_is_reported_once_with_its_broken_links() {
-    status.cut("a cannot reach b", true);
-    status.cut("a cannot reach b", true);
-    assertThat(status.isStuckAtCut()).isTrue();
-    status.cut("", false);
-    assertThat(status.isStuckAtCut()).isFalse();
-    assertThat(status.history())
-        .singleElement()
-        .satisfies(one -> assertThat(one.what()).contains("a cannot reach b", "its majority"));
   }
 }

@@ -226,6 +226,10 @@ final class GatedSystems implements AutoCloseable {
     return PekkoRaft.get(get(node)).group("coordination").orElseThrow();
   }
 
+  ClusterIncidents incidents(int node) {
+    return ClusterIncidents.of(get(node));
+  }
+
   DowningStatus status(int node) {
     return DowningStatus.of(get(node));
   }
@@ -319,7 +323,9 @@ final class GatedSystems implements AutoCloseable {
         () ->
             answered
                 + " "
-                + systems.keySet().stream().map(node -> status(node).history()).toList());
+                + systems.keySet().stream()
+                    .map(node -> DowningLog.of(get(node)).history())
+                    .toList());
   }
 
   @Override

@@ -169,7 +169,7 @@ class DowningIT {
               + ".timeout = 1 h");
       nodes.leave(0);
       nodes.untilAllAnswer(1);
-      nodes.until("it is expelled", () -> nodes.status(1).expulsions(Cause.LEFT) == 1);
+      nodes.until("it is expelled", () -> nodes.incidents(1).expulsions(Cause.LEFT) == 1);
     }
   }
 
@@ -300,9 +300,11 @@ class DowningIT {
 
       nodes.untilUp(0, 3);
       nodes.untilAllAnswer(0);
-      assertThat(nodes.status(0).expulsions(Cause.CUT)).isEqualTo(2);
+      assertThat(nodes.incidents(0).expulsions(Cause.CUT)).isEqualTo(2);
       assertThat(
-              IntStream.range(0, 3).mapToObj(nodes::status).flatMap(one -> one.history().stream()))
+              IntStream.range(0, 3)
+                  .mapToObj(node -> DowningLog.of(nodes.get(node)))
+                  .flatMap(one -> one.history().stream()))
           .anyMatch(change -> change.what().contains(" cannot reach "));
     }
   }
@@ -341,7 +343,7 @@ class DowningIT {
       nodes.until(
           "a node has ended",
           () -> IntStream.of(1, 2).anyMatch(one -> nodes.get(one).whenTerminated().isCompleted()));
-      assertThat(nodes.status(0).expulsions(Cause.CUT)).isOne();
+      assertThat(nodes.incidents(0).expulsions(Cause.CUT)).isOne();
     }
   }
 
@@ -372,7 +374,7 @@ class DowningIT {
 
       nodes.untilAllAnswer(1);
       nodes.untilEnded(0);
-      assertThat(nodes.status(1).expulsions(Cause.DOWNED)).isEqualTo(1);
+      assertThat(nodes.incidents(1).expulsions(Cause.DOWNED)).isEqualTo(1);
     }
   }
 
@@ -396,7 +398,7 @@ class DowningIT {
           "the first Cluster has expelled the node of the second",
           () ->
               IntStream.range(0, 3)
-                  .anyMatch(node -> nodes.status(node).expulsions(Cause.FOREIGN) == 1));
+                  .anyMatch(node -> nodes.incidents(node).expulsions(Cause.FOREIGN) == 1));
     }
   }
 
@@ -485,7 +487,7 @@ class DowningIT {
       nodes.link(false, 2, 0, 1);
 
       nodes.untilAllAnswer(0);
-      assertThat(nodes.status(0).expulsions(Cause.SILENT)).isEqualTo(1);
+      assertThat(nodes.incidents(0).expulsions(Cause.SILENT)).isEqualTo(1);
     }
   }
 }

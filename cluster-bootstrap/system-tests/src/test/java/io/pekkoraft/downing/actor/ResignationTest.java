@@ -118,7 +118,7 @@ class ResignationTest {
   @ValueSource(booleans = {false, true})
   void a_node_that_leaves_while_busy_advises_longer_timeouts_unless_the_whole_cluster_shuts_down(
       boolean isPrepared) {
-    DowningStatus status = DowningStatus.of(cluster.system("a"));
+    DowningLog log = DowningLog.of(cluster.system("a"));
     if (isPrepared) {
       leaver.prepareForFullShutdown();
     }
@@ -126,7 +126,7 @@ class ResignationTest {
     leave();
     awaitEndWithin(700);
 
-    assertThat(status.history())
+    assertThat(log.history())
         .filteredOn(change -> change.toString().contains("raise the timeouts"))
         .hasSize(isPrepared ? 0 : 1);
   }
