@@ -1,8 +1,6 @@
 package io.pekkoraft.api;
 
 import io.pekkoraft.annotation.StableApi;
-import io.pekkoraft.machine.ResultHashes;
-import io.pekkoraft.role.snapshot.LogBudget;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +33,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
     if (why != null) {
       return new RaftHealth(status.role() != RaftStatus.Role.FAILED, false, why);
     }
-    return status.reason().contains(LogBudget.UNWRITABLE)
+    return StatusPhrases.cannotWriteSnapshots(status)
         ? new RaftHealth(true, true, status.reason())
         : GOOD;
   }
@@ -48,7 +46,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
     if (!serves
         || status.removed()
         || status.stopped() != null
-        || status.reason().contains(ResultHashes.OUTVOTED)) {
+        || StatusPhrases.isOutvoted(status)) {
       return status.role() + (status.reason().isEmpty() ? "" : ": " + status.reason());
     }
     if (!status.configuration().isVoter(status.node()) && !status.reason().isEmpty()) {

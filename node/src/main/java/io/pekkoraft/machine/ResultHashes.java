@@ -1,5 +1,6 @@
 package io.pekkoraft.machine;
 
+import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
@@ -33,15 +34,9 @@ public final class ResultHashes {
   private static final int KEPT = 4 * BLOCK;
   private static final int FACTOR = 0x9E3779B1;
 
-  /**
-   * A member's status contains this phrase if the member is <em>outvoted</em>, which means that a
-   * majority of the voters agrees on a result that differs from this member's.
-   */
-  public static final String OUTVOTED = "on which a majority agrees";
-
   private static final String CONSEQUENCE =
       ", "
-          + OUTVOTED
+          + StatusPhrases.OUTVOTED
           + ". It neither leads nor answers reads. Keep its data directory, which may have the only"
           + " right state. If you have just changed the state machine, stop the rollout and go back"
           + " to the earlier code (docs/state-machines.md, \"Members that differ\")";

@@ -1,7 +1,6 @@
 package io.pekkoraft.message;
 
 import io.pekkoraft.api.MembershipOutcome;
-import io.pekkoraft.api.MembershipOutcome.Refusal;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.ConfigurationEntry;
@@ -12,15 +11,9 @@ import org.apache.pekko.annotation.InternalApi;
  * Encodes the results of reads and membership changes as an {@link Outcome}. This is needed because
  * {@link PeerMessage.Answered}, {@link ClientRequest#complete} and the observers are released APIs
  * that accept only that type.
- *
- * <p>The wire format has no field for the kind of a membership refusal, so the kind is sent as the
- * first word of the refusal's reason text. Only this class parses that word. Members of earlier
- * releases use the same encoding, so it must not change.
  */
 @InternalApi
 public final class OutcomeEncoding {
-  private static final String SEPARATOR = ": ";
-
   private OutcomeEncoding() {}
 
   /**
@@ -35,8 +28,7 @@ public final class OutcomeEncoding {
 
   /**
    * Encodes a successful change as {@code Committed}, with the new configuration as its result. A
-   * refusal is encoded as {@code Rejected}, with a reason that begins with the name of the {@link
-   * Refusal}.
+   * refusal is encoded by {@link Refusal#changeRefused}.
    */
   public static Outcome encode(MembershipOutcome outcome) {
     if (outcome instanceof MembershipOutcome.Changed changed) {
@@ -44,7 +36,7 @@ public final class OutcomeEncoding {
           changed.index(), ConfigurationEntry.toPayload(changed.members()));
     }
     if (outcome instanceof MembershipOutcome.Refused refused) {
-      return new Outcome.Rejected(refused.why() + SEPARATOR + refused.explanation());
+      return Refusal.changeRefused(refused);
     }
     return new Outcome.Indeterminate(((MembershipOutcome.Unknown) outcome).reason());
   }
@@ -57,7 +49,7 @@ public final class OutcomeEncoding {
 
   /**
    * Decodes the result of a membership change. A refusal that is not specific to membership
-   * changes, such as {@code NoLeader}, becomes {@link Refusal#NOT_ASKED}.
+   * changes, such as {@code NoLeader}, becomes {@link MembershipOutcome.Refusal#NOT_ASKED}.
    */
   public static MembershipOutcome decodeMembership(Outcome outcome) {
     if (outcome instanceof Outcome.Committed done) {
@@ -67,15 +59,11 @@ public final class OutcomeEncoding {
     if (outcome instanceof Outcome.Indeterminate unknown) {
       return new MembershipOutcome.Unknown(unknown.reason());
     }
-    if (outcome instanceof Outcome.Rejected rejected) {
-      for (Refusal why : Refusal.values()) {
-        String name = why + SEPARATOR;
-        if (rejected.reason().startsWith(name)) {
-          return new MembershipOutcome.Refused(why, rejected.reason().substring(name.length()));
-        }
-      }
-    }
-    return new MembershipOutcome.Refused(Refusal.NOT_ASKED, explain(outcome));
+    return Refusal.ofChange(outcome)
+        .orElseGet(
+            () ->
+                new MembershipOutcome.Refused(
+                    MembershipOutcome.Refusal.NOT_ASKED, explain(outcome)));
   }
 
   private static String explain(Outcome refusal) {

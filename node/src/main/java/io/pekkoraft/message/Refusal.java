@@ -1,17 +1,20 @@
 package io.pekkoraft.message;
 
+import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The cause of a failed request. Code that reacts to a failure gets the cause from {@link #of}. It
  * never sends another request to find out the cause.
  *
- * <p>The wire format and the public {@code RaftClient} carry only an {@link Outcome}, which cannot
- * get new subtypes. If two causes share a subtype, a fixed phrase in the reason distinguishes them.
- * Only this class writes and parses the phrases. Members of earlier releases send the same phrases,
- * so the phrases must never change.
+ * <p>The wire format and the public {@code RaftClient} carry only an {@link Outcome}, which is
+ * released and can gain neither a subtype nor a component. If two causes share a subtype, a fixed
+ * phrase in the reason distinguishes them. Only this class writes the phrases, and only this class
+ * looks into the reason of an outcome. Members of earlier releases send and expect the same
+ * phrases, so the phrases must never change.
  */
 @InternalApi
 public enum Refusal {
@@ -44,6 +47,7 @@ public enum Refusal {
   private static final String OPEN_ANOTHER = "; open another";
   private static final String OF_OTHER_EPOCH = "this request belongs to another epoch than ";
   private static final String WAS_CLOSED = "this client was closed";
+  private static final String AFTER_KIND = ": ";
 
   public static final Outcome.NoLeader MEMBER_IS_STOPPING =
       new Outcome.NoLeader("this member is stopping");
@@ -92,6 +96,25 @@ public enum Refusal {
             + Long.toHexString(present)
             + ": the group was recovered, restored or formed again. Discard its sessions, indexes"
             + " and revisions, and read the state again");
+  }
+
+  /** The outcome for a refused membership change. Its reason begins with the kind of refusal. */
+  static Outcome changeRefused(MembershipOutcome.Refused refused) {
+    return new Outcome.Rejected(refused.why() + AFTER_KIND + refused.explanation());
+  }
+
+  /** Reverses {@link #changeRefused}. The result is empty for any other outcome. */
+  static Optional<MembershipOutcome.Refused> ofChange(Outcome failure) {
+    if (failure instanceof Outcome.Rejected rejected) {
+      for (MembershipOutcome.Refusal why : MembershipOutcome.Refusal.values()) {
+        String kind = why + AFTER_KIND;
+        if (rejected.reason().startsWith(kind)) {
+          return Optional.of(
+              new MembershipOutcome.Refused(why, rejected.reason().substring(kind.length())));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Whether a request has failed for this cause. */

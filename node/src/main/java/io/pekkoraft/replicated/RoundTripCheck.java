@@ -1,8 +1,8 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
-import io.pekkoraft.role.snapshot.LogBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -134,7 +134,7 @@ final class RoundTripCheck {
   private void report(UnserializableException failure) {
     String error = String.valueOf(failure.getMessage());
     finding =
-        LogBudget.UNWRITABLE
+        StatusPhrases.UNWRITABLE
             + ", so the log will fill up. Send a command that removes the"
             + " value, or correct the serializer. The cause is that "
             + error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));

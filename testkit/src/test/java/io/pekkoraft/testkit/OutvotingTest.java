@@ -6,6 +6,7 @@ import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.machine.ResultHashes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,7 +114,7 @@ class OutvotingTest {
     cluster.calm();
     cluster.elapse(Duration.ofSeconds(20));
 
-    assertThat(cluster.status(c).reason().contains(ResultHashes.OUTVOTED))
+    assertThat(cluster.status(c).reason().contains(StatusPhrases.OUTVOTED))
         .as("only a wrong state keeps it out: %s", cluster.status(c))
         .isEqualTo(machine(c).state != 0);
   }
@@ -122,7 +123,7 @@ class OutvotingTest {
     for (String member : cluster.members()) {
       if (cluster.isRunning(member) && machine(member).state != 0) {
         assertThat(member).isEqualTo(c);
-        assertThat(cluster.status(c).reason()).contains(ResultHashes.OUTVOTED);
+        assertThat(cluster.status(c).reason()).contains(StatusPhrases.OUTVOTED);
       }
     }
   }
@@ -211,7 +212,7 @@ class OutvotingTest {
 
     assertThat(cluster.leader()).isIn(a, d);
     cluster.call(d, new byte[1]);
-    assertThat(cluster.status(c).reason()).contains(ResultHashes.OUTVOTED);
+    assertThat(cluster.status(c).reason()).contains(StatusPhrases.OUTVOTED);
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public final class FailedSingletons implements Extension {
   /** The beginning of every non-empty result of {@link #describe}. */
-  public static final String PROBLEM = "an exception has stopped the singleton";
+  private static final String PROBLEM = "an exception has stopped the singleton";
 
   private static final ExtensionId<FailedSingletons> ID =
       new ExtensionId<>() {
@@ -58,6 +58,14 @@ public final class FailedSingletons implements Extension {
 
   public int count() {
     return names.size();
+  }
+
+  /**
+   * Whether a node's obstacle comes from {@link #describe}. The released message in which a node
+   * reports its condition has only a text for the obstacle, so the text must keep its beginning.
+   */
+  public static boolean isCauseOf(String obstacle) {
+    return obstacle.startsWith(PROBLEM);
   }
 
   /** Names the singletons and the remedy. Returns an empty string if there are none. */

@@ -9,9 +9,9 @@ import ch.qos.logback.core.read.ListAppender;
 import com.esotericsoftware.kryo.kryo5.Kryo;
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
+import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.simulated.DrawnState.Part;
@@ -190,7 +190,7 @@ final class SerializedStatesTest {
   private static void restoreAndLead(ThreeMembers group, String at, Random random) {
     group.ask(at, member -> member.snapshot(ThreeMembers.TIMEOUT).exceptionally(refused -> 0L));
     group.cluster.elapse(Duration.ofMillis(100));
-    if (group.status(at).reason().contains(ResultHashes.OUTVOTED)) {
+    if (group.status(at).reason().contains(StatusPhrases.OUTVOTED)) {
       return; // it would not become ready again
     }
     group.cluster.crash(at);

@@ -1,5 +1,6 @@
 package io.pekkoraft.role.snapshot;
 
+import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
@@ -17,12 +18,6 @@ import java.util.List;
  * either budget is used up.
  */
 public final class LogBudget {
-
-  /**
-   * The phrase that appears in the reason of a member's status while snapshots fail. The status has
-   * no separate field for that condition.
-   */
-  public static final String UNWRITABLE = "no snapshot can be written";
 
   /**
    * The hard limit, as a multiple of the budget. A log reaches it when the member applies entries
@@ -202,7 +197,7 @@ public final class LogBudget {
     if (!isUnwritable()) {
       return "";
     }
-    return UNWRITABLE
+    return StatusPhrases.UNWRITABLE
         + ", so the log "
         + (awaitsRepair()
             ? "has filled pekko-raft.retained-log-bytes and snapshots.kept-log-bytes, and takes"

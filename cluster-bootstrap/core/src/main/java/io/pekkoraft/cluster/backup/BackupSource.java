@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster.backup;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
@@ -8,7 +9,6 @@ import io.pekkoraft.cluster.remote.RemoteAnswer.Replica;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.persistence.snapshot.OutgoingBackup;
 import io.pekkoraft.time.Deadlines;
@@ -136,7 +136,7 @@ public final class BackupSource implements RemoteAdmin.Source {
         status.appliedIndex() > 0
             && !status.removed()
             && status.stopped() == null
-            && !status.reason().contains(ResultHashes.OUTVOTED)
+            && !StatusPhrases.isOutvoted(status)
             && status.role() != RaftStatus.Role.FAILED
             && !status.configuration().isWitness(status.node());
     boolean leads = status.role() == RaftStatus.Role.LEADER;

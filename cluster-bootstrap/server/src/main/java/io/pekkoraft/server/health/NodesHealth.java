@@ -67,7 +67,7 @@ public record NodesHealth(List<Row> rows) {
     boolean onlySingletons =
         rows.stream()
             .filter(row -> row.state == State.CANNOT_WORK)
-            .allMatch(row -> row.problem.startsWith(FailedSingletons.PROBLEM));
+            .allMatch(row -> FailedSingletons.isCauseOf(row.problem));
     String headline = onlySingletons ? "A singleton has failed on " : "Entities cannot work on ";
     return verdict(State.CANNOT_WORK, Level.FAILING, headline)
         .or(() -> verdict(State.NOT_READY, Level.DEGRADED, "Not ready: "));
