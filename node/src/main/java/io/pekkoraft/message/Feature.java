@@ -27,7 +27,7 @@ public enum Feature {
   /** A snapshot that is a {@link io.pekkoraft.persistence.snapshot.FileList}. */
   FILE_LISTS(3),
 
-  /** The messages by which an idle group stops its heartbeats: {@link PeerMessage.AboutSleep}. */
+  /** The messages {@link Sleep} and {@link WakeUp}, by which an idle group stops its heartbeats. */
   SLEEP(4),
 
   /**

@@ -5,14 +5,13 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Tells a follower that the leader's log is on disk up to an index, and that the leader and this
  * follower together form a majority. The follower can then treat those entries as committed once
- * they are on its own disk too. The type implements {@code AboutSleep} only because the released
- * sealed interface {@link PeerMessage} cannot get new direct subtypes.
+ * they are on its own disk too.
  *
  * @param term the leader's term
  * @param index the last entry on the leader's disk
  */
 @InternalApi
-public record FlushNotice(long term, long index) implements PeerMessage.AboutSleep {
+public record FlushNotice(long term, long index) implements LaterMessage {
   @Override
   public <R> R accept(Visitor<R> visitor) {
     return visitor.onFlushNotice(this);

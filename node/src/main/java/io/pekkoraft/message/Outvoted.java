@@ -7,15 +7,13 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * The leader's reply to a follower whose state machine has produced a different result from the
  * leader's. It says whether the follower is <i>outvoted</i>, which means that a majority of the
- * voters agrees on the leader's result. The type implements {@code AboutSleep} only because the
- * released sealed interface {@link PeerMessage} cannot get new direct subtypes.
+ * voters agrees on the leader's result.
  *
  * @param index the entry at which the follower has reported the difference; 0 in a withdrawal
  * @param majority the voters that agree on the leader's result; empty in a withdrawal
  */
 @InternalApi
-public record Outvoted(long term, long index, List<NodeId> majority)
-    implements PeerMessage.AboutSleep {
+public record Outvoted(long term, long index, List<NodeId> majority) implements LaterMessage {
   public Outvoted {
     majority = List.copyOf(majority);
   }

@@ -822,12 +822,10 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The messages that put an idle group to sleep and wake it. This type also covers three unrelated
-   * messages: {@link Resignation}, {@link FlushNotice} and {@link Outvoted}. The subtypes are
-   * internal, and a later release may have more.
+   * The messages that put an idle group to sleep and wake it. This type is also the parent of
+   * {@link LaterMessage}. The subtypes are internal, and a later release may have more.
    */
-  sealed interface AboutSleep extends PeerMessage
-      permits Sleep, WakeUp, Outvoted, Resignation, FlushNotice {
+  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp, LaterMessage {
     @Override
     default <R> R accept(Visitor<R> visitor) {
       return visitor.onSleep(this);

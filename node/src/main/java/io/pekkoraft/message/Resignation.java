@@ -5,13 +5,12 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Ends a leadership without a transfer. A leader sends this message to announce that it has
  * resigned, and a follower sends it to ask the leader to resign. Both uses have the same wire
- * format. The type implements {@code AboutSleep} only because the released sealed interface {@link
- * PeerMessage} cannot get new direct subtypes.
+ * format.
  *
  * @param term the term of that leadership
  */
 @InternalApi
-public record Resignation(long term) implements PeerMessage.AboutSleep {
+public record Resignation(long term) implements LaterMessage {
   @Override
   public <R> R accept(Visitor<R> visitor) {
     return visitor.onResignation(this);
