@@ -86,7 +86,7 @@ public enum ForeignHeader {
   public Envelope later(Envelope sent, long stranger) {
     PeerMessage message = sent.message();
     return new Envelope(
-        of(sent.header(), stranger), message.accept(new OtherTerm(message.term() + TERMS_LATER)));
+        of(sent.header(), stranger), OtherTerm.copy(message, message.term() + TERMS_LATER));
   }
 
   private static Header ofGroup(Header header, GroupIdentity group) {

@@ -132,7 +132,7 @@ final class ForeignMessages {
           return term < sent.message().term()
               ? null
               : new Envelope(
-                  sent.header(), absurd ? sent.message().accept(new OtherTerm(term)) : request);
+                  sent.header(), absurd ? OtherTerm.copy(sent.message(), term) : request);
         });
   }
 
