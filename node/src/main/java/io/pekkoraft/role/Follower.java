@@ -6,7 +6,6 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Timeout;
@@ -18,7 +17,6 @@ import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.Sleep;
-import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.leadership.ElectionTimer;
@@ -26,7 +24,6 @@ import io.pekkoraft.role.leadership.LeaderStickiness;
 import io.pekkoraft.role.read.FollowerReads;
 import io.pekkoraft.role.request.Forwarding;
 import io.pekkoraft.rules.AppendRule;
-import io.pekkoraft.rules.CommitRule;
 import io.pekkoraft.state.RaftEvent;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
@@ -39,17 +36,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Entered from {@link Recovering}, and from the other active roles when they learn of a leader
  * or a newer term. Becomes {@link PreCandidate} after an election timeout, and {@link Candidate}
  * when the leader transfers the leadership to it.
+ *
+ * <p>Two extensions of Raft have their own classes: {@link FollowerCommit} and {@link
+ * FollowerSleep}.
  */
 @InternalApi
 public final class Follower extends Role {
   private final ElectionTimer timer;
   private final FollowerReplies replies;
   private final FollowerReads reads;
+  private final FollowerCommit commit;
+  private final FollowerSleep sleep;
   private final Applying applying;
   private final LeaderStickiness stickiness;
 
   private boolean hasHeardLeader;
-  private @Nullable FlushNotice flushNotice;
 
   Follower(Subsystems subsystems) {
     super(subsystems);
@@ -58,6 +59,8 @@ public final class Follower extends Role {
     this.timer = new ElectionTimer(node, stickiness, subsystems.rounds, this::randomElectionNanos);
     this.replies = new FollowerReplies(subsystems);
     this.reads = new FollowerReads(node, subsystems.reads);
+    this.commit = new FollowerCommit(subsystems, replies, this::leader);
+    this.sleep = new FollowerSleep(subsystems, reads, timer);
   }
 
   /**
@@ -160,72 +163,13 @@ public final class Follower extends Role {
     long matched = append.slice().lastIndex();
     node.contact().matched(matched);
     subsystems.requests.forwards().told(append, PeerCheck.namesBootId(header));
-    commitAfterAppend(Math.min(append.commitIndex(), matched));
+    commit.afterAppend(Math.min(append.commitIndex(), matched));
     replies.answer(header.from(), append, true, matched, 0);
     return this;
   }
 
-  /**
-   * Raises the commit index. In a group whose followers serve readers, the leader sends a heartbeat
-   * within one scheduler tick of each commit. In such a group, this follower may delay applying
-   * entries that no local request waits for. It applies them together when that heartbeat arrives.
-   */
-  private void commitAfterAppend(long index) {
-    if (node.settings().policy().isReadAtFollowers()
-        && !mustApplyInStep()
-        && !subsystems.requests.forwards().awaitsEntryThrough(index)) {
-      applying.commitLazilyTo(index);
-    } else {
-      applying.commitTo(index);
-    }
-  }
-
-  /**
-   * Returns true if this member's state machine has produced different results from the leader's.
-   * Such a follower neither commits ahead of the leader nor defers applying, so that it reports the
-   * same applied index as the other followers. Only then can their results be compared, which may
-   * show that a majority disagrees with the leader.
-   */
-  private boolean mustApplyInStep() {
-    return subsystems.results.hashes().differs();
-  }
-
   private List<LogEntry> entriesToStore(List<LogEntry> entries) {
     return node.isWitness() ? entries.stream().map(LogEntry::forWitness).toList() : entries;
-  }
-
-  // --- committing before the leader (see FlushNotices)
-
-  /**
-   * Handles the leader's notice of how much of its log is on disk. The notice is kept, because it
-   * usually arrives before this member's own flush has ended.
-   */
-  Role onFlushNotice(FlushNotice notice) {
-    flushNotice = notice;
-    commitByNotice();
-    return this;
-  }
-
-  @Override
-  Role onDurable() {
-    commitByNotice();
-    return this;
-  }
-
-  /**
-   * Commits the entries that are on both the leader's disk and this member's. It commits nothing if
-   * a second process uses the node id of this member or of its leader.
-   */
-  private void commitByNotice() {
-    FlushNotice notice = flushNotice;
-    if (notice == null || notice.index() <= state().commitIndex() || mustApplyInStep()) {
-      return;
-    }
-    NodeId leader = leader();
-    if (leader != null && !subsystems.peers.doubts(leader)) {
-      long durableMatch = replies.durablyMatched(node.contact().matchedIndex());
-      applying.commitTo(CommitRule.decideAtFollower(state(), notice, durableMatch));
-    }
   }
 
   // --- heartbeats, which are answered without waiting for the disk
@@ -321,7 +265,7 @@ public final class Follower extends Role {
     }
     long extraNanos = timer.extraNanos();
     if (extraNanos > 0) {
-      wakeSilentLeader();
+      sleep.wakeSilentLeader();
       node.arm(Timeout.ELECTION, extraNanos);
       return this;
     }
@@ -362,25 +306,9 @@ public final class Follower extends Role {
       // A witness requests no votes, so without a leader it would never contact its peers again.
       subsystems.staleDisk.greetAll();
     }
-    wakeSilentLeader();
+    sleep.wakeSilentLeader();
     node.arm(Timeout.ELECTION, timer.timeoutNanos());
     return this;
-  }
-
-  /**
-   * Wakes a leader that may be asleep. The leader of an idle group stops its heartbeats, and the
-   * {@code Sleep} message that announces this may have been lost. A pre-vote request also wakes the
-   * leader, so this method is needed only while this member sends no such request.
-   */
-  private void wakeSilentLeader() {
-    NodeId last = node.contact().leaderOf(state().term());
-    if (node.sleepAfterNanos() > 0
-        && last != null
-        && node.isWatched(last)
-        && node.isUnderstoodBy(last, Feature.SLEEP)
-        && !subsystems.ownMembership.isRemoved()) {
-      node.send(last, new WakeUp(state().term()));
-    }
   }
 
   private Role dismissForStaleDisk() {
@@ -423,44 +351,29 @@ public final class Follower extends Role {
         : this;
   }
 
-  // --- sleep
+  // --- extensions: committing before the leader, and sleep
 
-  /**
-   * Handles the {@code Sleep} message, with which the leader of an idle group announces that its
-   * heartbeats stop. The follower stops expecting heartbeats, unless a later message from the
-   * leader has overtaken this one. A follower that still needs heartbeats, or would not notice a
-   * crash of the leader, wakes the group instead.
-   */
+  Role onFlushNotice(FlushNotice notice) {
+    commit.onFlushNotice(notice);
+    return this;
+  }
+
+  @Override
+  Role onDurable() {
+    commit.commitByNotice();
+    return this;
+  }
+
   void onSleep(NodeId from, Sleep order) {
-    if (!from.equals(leader()) || order.sentNanos() - node.contact().sentNanos() < 0) {
-      return;
+    if (from.equals(leader()) && !sleep.isOvertaken(order)) {
+      doPeriodicWork();
+      sleep.onSleep(from, order);
     }
-    doPeriodicWork();
-    if (needsHeartbeats() || !node.isWatched(from)) {
-      node.send(from, new WakeUp(state().term()));
-      return;
-    }
-    subsystems.sleeping.fallAsleep(order);
-    node.arm(Timeout.ELECTION, Sleeping.FOLLOWER_TIMEOUTS * stickiness.nanos());
   }
 
-  /**
-   * Returns whether this member has pending work. Such work needs heartbeats, because a lost
-   * request is retried only when a heartbeat arrives.
-   */
-  private boolean needsHeartbeats() {
-    return !subsystems.requests.forwards().isEmpty()
-        || !reads.isEmpty()
-        || subsystems.held.isOpen()
-        || subsystems.fetch.isUnderWay()
-        || subsystems.awaitsStateCheck();
-  }
-
-  /** When the group wakes up, the leader gets a whole election timeout to show that it is alive. */
   @Override
   void onWoken() {
-    node.contact().resume(node.monotonicNanos(), stickiness.nanos());
-    timer.resume();
+    sleep.wake();
   }
 
   // --- client requests
