@@ -146,6 +146,6 @@ final class LeaderSleep {
         && parts.replication.durableMatch(follower.follower) == lastIndex
         && follower.appliedIndex() == lastIndex
         && follower.delivery() == null
-        && !follower.isLookingForDifference();
+        && !follower.results().isLookingForDifference(follower.appliedIndex());
   }
 }

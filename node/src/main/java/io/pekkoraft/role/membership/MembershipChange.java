@@ -375,7 +375,7 @@ public final class MembershipChange {
               last - Math.min(last, replication.durableMatch(id)),
               snapshot == null ? 0 : snapshot.leftBytes(),
               replication.version(id),
-              progress == null ? 0 : progress.differsAt(),
+              progress == null ? 0 : progress.results().differsAt(),
               Duration.ofNanos(liveness.silentNanos(id))));
     }
     return all;

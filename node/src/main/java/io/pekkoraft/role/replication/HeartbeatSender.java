@@ -119,21 +119,24 @@ final class HeartbeatSender {
    * that this leader has returned to clients.
    */
   private Results resultsFor(Progress progress, long nowNanos) {
-    if (progress.differsAt() != 0) {
+    ResultAgreement agreement = progress.results();
+    if (agreement.differs()) {
       Integer disputed = replication.resultVote().majoritysResult(progress);
-      return disputed == null ? Results.NONE : new Results(progress.differsAt(), List.of(disputed));
+      return disputed == null
+          ? Results.NONE
+          : new Results(agreement.differsAt(), List.of(disputed));
     }
-    long differsBy = progress.differsBy();
-    if ((differsBy == 0 && !progress.needsSingles())
+    long differsBy = agreement.differsBy();
+    if ((differsBy == 0 && !agreement.needsSingles())
         || !node.isUnderstoodBy(progress.follower, Feature.RESULTS)) {
       return Results.NONE;
     }
     if (!node.isUnderstoodBy(progress.follower, Feature.SINGLE_RESULTS)) {
-      return new Results(differsBy, results.since(progress.agreedIndex(), differsBy));
+      return new Results(differsBy, results.since(agreement.agreedIndex(), differsBy));
     }
     long through = Math.min(results.newest(), progress.appliedIndex() + MAX_RESULTS_AHEAD);
-    progress.singlesSent(through, nowNanos);
-    return new Results(through, results.singles(progress.agreedIndex(), through));
+    agreement.singlesSent(through, nowNanos);
+    return new Results(through, results.singles(agreement.agreedIndex(), through));
   }
 
   /**
@@ -166,18 +169,18 @@ final class HeartbeatSender {
    * the next heartbeat carries.
    */
   void compareResults(Progress progress, HeartbeatReply reply) {
+    ResultAgreement agreement = progress.results();
     int own = results.hashAt(reply.appliedIndex());
     if (own != 0 && reply.resultHash() != 0) {
-      progress.compared(reply.appliedIndex(), own == reply.resultHash());
+      agreement.compared(reply.appliedIndex(), own == reply.resultHash());
     } else if (!progress.isWitness()
         && node.isUnderstoodBy(progress.follower, Feature.RESULTS)
         && node.isUnderstoodBy(progress.follower, Feature.SINGLE_RESULTS)) {
-      progress.notCompared(reply.sentNanos());
+      agreement.notCompared(reply.sentNanos(), reply.appliedIndex());
     }
-    if (reply.differsAt() > 0 && reply.differsAt() != progress.differsAt()) {
+    if (reply.differsAt() > 0 && reply.differsAt() != agreement.differsAt()) {
       node.observer().resultsDiffer(reply.differsAt(), progress.follower);
     }
-    progress.differsAt(reply.differsAt());
-    progress.resultHash(reply.resultHash());
+    agreement.reported(reply.appliedIndex(), reply.resultHash(), reply.differsAt());
   }
 }

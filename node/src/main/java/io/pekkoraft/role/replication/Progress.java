@@ -29,70 +29,131 @@ public final class Progress {
    */
   public final long incarnation;
 
-  private final Deque<Sent> inflight = new ArrayDeque<>();
+  // --- the log (Figure 2)
+
+  /** REPLICATE is reached only from PROBE, when the follower accepts an append. */
   private Mode mode = Mode.PROBE;
+
+  /**
+   * The last index up to which the follower's durable log is known to match the leader's. It never
+   * falls, except in {@link #forget}.
+   */
   private long matchIndex;
+
+  /**
+   * The index of the next entry to send, which is always above {@link #matchIndex}. In REPLICATE
+   * mode it advances when an append is sent, without waiting for the reply.
+   */
   private long nextIndex;
-  private long appliedIndex;
-  private @Nullable Long clockNanos;
-  private int version;
+
+  // --- appends in flight
+
+  /** The unacknowledged appends, oldest first. The queue is empty outside REPLICATE mode. */
+  private final Deque<Sent> inflight = new ArrayDeque<>();
 
   /**
-   * The members compare hashes of their command results, to detect diverged state machines. This is
-   * the last index up to which the follower's results are known to equal the leader's.
+   * In PROBE mode, whether a probe has been sent since the last {@link #probeAt}. No other append
+   * is sent while this is true.
    */
-  private long agreedIndex;
-
-  /**
-   * An upper bound on the index of the first result that differs from the leader's, or 0 if no
-   * difference is known.
-   */
-  private long differsBy;
-
-  private long differsAt;
-
-  /**
-   * The follower's applied index when it last reported a different result. A restart of the
-   * follower does not reset this value.
-   */
-  private long differedThrough;
-
-  /** The cumulative hash of the results up to {@link #appliedIndex}, or 0 if there is none. */
-  private int resultHash;
-
-  /**
-   * Whether heartbeats must carry the hash of each single result, because the leader or the
-   * follower has no cumulative hash to compare.
-   */
-  private boolean needsSingles;
-
-  /**
-   * Every heartbeat since {@link #singlesNanos} has carried the hash of each single result up to
-   * this index. The value is 0 if no such heartbeat awaits a reply.
-   */
-  private long singlesThrough;
-
-  private long singlesNanos;
-  private long tookNanos;
   private boolean probeInFlight;
+
+  /**
+   * In PROBE mode, whether the entries of that probe began at {@code matchIndex + 1}. A follower
+   * that still has its log cannot refuse such a probe.
+   */
   private boolean probesKnownMatch;
-  private boolean restarted;
-  private boolean contradicted;
-  private long appendSentNanos;
-  private long ackedSentNanos;
-  private long wokeNanos;
-  private long beatNanos;
 
-  /** The timestamp of the first periodic heartbeat after the latest append. */
-  private long lossCheckNanos;
-
+  /**
+   * The first index of the latest disk read for this follower while that read is pending, and
+   * otherwise 0. It keeps the leader from starting the same read twice.
+   */
   private long readFrom;
 
+  /**
+   * The snapshot that the follower is getting, or null. It is set in SNAPSHOT mode, and in the
+   * other modes only while a snapshot replaces just the follower's state.
+   */
   private @Nullable SnapshotDelivery delivery;
-  private long snapshotIndex = Long.MAX_VALUE;
-  private boolean witness;
-  private boolean keepsUp;
+
+  // --- times on the leader's clock, which start at a time that stands for "never"
+
+  /** The timestamp of the latest append. No two appends to this follower have the same one. */
+  private long appendSentNanos;
+
+  /**
+   * The send time of the latest message that the follower has acknowledged. It never falls, and
+   * only a reply raises it, so leases and reads can rely on it.
+   */
+  private long ackedSentNanos;
+
+  /** The timestamp of the latest periodic heartbeat. Extra heartbeats do not change it. */
+  private long beatNanos;
+
+  /**
+   * The timestamp of the first periodic heartbeat after the latest append. Until that heartbeat is
+   * sent, it is the timestamp of the one before the append.
+   */
+  private long lossCheckNanos;
+
+  /**
+   * The time at which the group last woke this follower from sleep. It postpones timeouts, and is
+   * never evidence of contact.
+   */
+  private long wokeNanos;
+
+  /**
+   * The latest time at which the match index grew, the follower was found to have the whole log, or
+   * the group woke it. Only {@link #keepsUp(long, long, long)} reads it.
+   */
   private long progressedNanos;
+
+  // --- the follower's latest reports
+
+  /** The applied index in the latest heartbeat reply to arrive. It can fall. */
+  private long appliedIndex;
+
+  /**
+   * The snapshot index in the latest heartbeat reply to arrive, or {@code Long.MAX_VALUE} before
+   * the first reply.
+   */
+  private long snapshotIndex = Long.MAX_VALUE;
+
+  /**
+   * The highest reading of the follower's clock in a reply, or null if there was none since it
+   * started. The follower's clock is never behind it.
+   */
+  private @Nullable Long clockNanos;
+
+  /** The newest state machine version that the follower supports. A restart resets it to 0. */
+  private int version;
+
+  private final ResultAgreement results = new ResultAgreement();
+
+  // --- the follower's condition
+
+  /**
+   * True from a restart of the follower until it has acknowledged {@link #matchIndex} again. While
+   * it is true, the follower's copies do not count towards a commit.
+   */
+  private boolean restarted;
+
+  /**
+   * Whether the follower has refused an index that it had acknowledged. Only its restart clears the
+   * flag, so the alarm is raised once for each of its processes.
+   */
+  private boolean contradicted;
+
+  /** Whether the leader's newest configuration lists the follower as a witness. */
+  private boolean witness;
+
+  /**
+   * The last result of {@link #keepsUp(long, long, long)}. While it is true for a voter, witnesses
+   * get no entry that this voter has not stored.
+   */
+  private boolean keepsUp;
+
+  /** The latency of the latest acknowledged append in {@link #inflight}, or 0 if there was none. */
+  private long tookNanos;
 
   /**
    * @param nextIndex the initial guess, which is just after the leader's last entry
@@ -266,75 +327,8 @@ public final class Progress {
     version = newest;
   }
 
-  /**
-   * @param same whether the follower's results up to this index equal the leader's
-   */
-  void compared(long index, boolean same) {
-    agreedIndex = same ? index : agreedIndex;
-    differsBy = same ? 0 : index;
-    needsSingles = false;
-    singlesThrough = 0;
-  }
-
-  /**
-   * Records that a heartbeat reply had no result hash that the leader could compare with its own.
-   * The argument is the timestamp of that heartbeat.
-   */
-  void notCompared(long sentNanos) {
-    needsSingles = true;
-    differsBy = 0;
-    if (singlesThrough > 0 && sentNanos - singlesNanos >= 0) {
-      agreedIndex = Math.max(agreedIndex, Math.min(singlesThrough, appliedIndex()));
-      singlesThrough = 0;
-    }
-  }
-
-  boolean needsSingles() {
-    return needsSingles;
-  }
-
-  void singlesSent(long through, long nowNanos) {
-    if (singlesThrough == 0) {
-      singlesThrough = through;
-      singlesNanos = nowNanos;
-    }
-  }
-
-  /** Returns whether more heartbeats are needed to find out if, or where, the results differ. */
-  public boolean isLookingForDifference() {
-    return differsAt == 0 && (differsBy != 0 || (needsSingles && agreedIndex < appliedIndex()));
-  }
-
-  long agreedIndex() {
-    return agreedIndex;
-  }
-
-  long differsBy() {
-    return differsBy;
-  }
-
-  /** Returns the first index at which the follower reports a different result, or 0. */
-  public long differsAt() {
-    return differsAt;
-  }
-
-  int resultHash() {
-    return resultHash;
-  }
-
-  void resultHash(int hash) {
-    resultHash = hash;
-  }
-
-  void differsAt(long index) {
-    differsAt = index;
-    if (index != 0) {
-      differedThrough = appliedIndex;
-    }
-  }
-
-  long differedThrough() {
-    return differedThrough;
+  public ResultAgreement results() {
+    return results;
   }
 
   /**
@@ -387,7 +381,7 @@ public final class Progress {
     contradicted = false;
     clockNanos = null;
     version = 0;
-    compared(0, true);
+    results.restarted();
   }
 
   /**

@@ -43,7 +43,7 @@ public final class ResultVote {
    * outvoted. Called at each heartbeat.
    */
   void tell(Progress follower) {
-    long index = follower.differsAt();
+    long index = follower.results().differsAt();
     if (index == 0 || !node.isUnderstoodBy(follower.follower, Feature.OUTVOTING)) {
       return;
     }
@@ -69,7 +69,7 @@ public final class ResultVote {
 
   /** Returns whether several followers have results, and all of them differ from this leader. */
   private boolean standsAlone() {
-    return fullFollowers().count() > 1 && fullFollowers().allMatch(one -> one.differsAt() != 0);
+    return fullFollowers().count() > 1 && fullFollowers().allMatch(one -> one.results().differs());
   }
 
   /**
@@ -79,9 +79,8 @@ public final class ResultVote {
    * compute.
    */
   @Nullable Integer majoritysResult(Progress follower) {
-    long index = follower.differsAt();
-    Predicate<Progress> agrees =
-        other -> other.differsAt() == 0 && other.differsBy() == 0 && other.agreedIndex() >= index;
+    long index = follower.results().differsAt();
+    Predicate<Progress> agrees = other -> other.results().agreesThrough(index);
     return !results.isOutvoted()
             && node.isUnderstoodBy(follower.follower, Feature.SINGLE_RESULTS)
             && isMajority(leaderAnd(agrees.or(follower::equals)))
@@ -95,18 +94,18 @@ public final class ResultVote {
    * compared their results.
    */
   private static boolean agreesAt(Progress follower, long index) {
-    return follower.differsAt() == 0
-        && follower.differsBy() == 0
-        && follower.differedThrough() < index
-        && follower.agreedIndex() >= index
-        && (follower.resultHash() != 0 || follower.snapshotIndex() < index);
+    ResultAgreement agreement = follower.results();
+    return agreement.agreesThrough(index)
+        && agreement.differedThrough() < index
+        && (agreement.resultHash() != 0 || follower.snapshotIndex() < index);
   }
 
   /** A member that does not vote counts, because it may be a voter that has replaced its disk. */
   private boolean mayMajorityAgree() {
     Configuration members = node.state().configuration();
-    return isMajority(leaderAnd(follower -> follower.differsAt() == 0))
-        || fullFollowers().anyMatch(one -> one.differsAt() == 0 && !members.isVoter(one.follower));
+    return isMajority(leaderAnd(follower -> !follower.results().differs()))
+        || fullFollowers()
+            .anyMatch(one -> !one.results().differs() && !members.isVoter(one.follower));
   }
 
   /**
@@ -114,9 +113,9 @@ public final class ResultVote {
    * has different results, and a majority shares those results.
    */
   void judgeLeader(Progress follower) {
-    int hash = follower.resultHash();
+    int hash = follower.results().resultHash();
     long index = follower.appliedIndex();
-    if (follower.differsAt() == 0
+    if (!follower.results().differs()
         || hash == 0
         || index > results.newest()
         || hash == results.hashAt(index)) {
@@ -126,8 +125,8 @@ public final class ResultVote {
         voters(
                 other ->
                     other.appliedIndex() == index
-                        && other.resultHash() == hash
-                        && other.differsAt() != 0)
+                        && other.results().resultHash() == hash
+                        && other.results().differs())
             .toList();
     if (isMajority(agreeing)) {
       againstLeader = agreeing;
@@ -135,7 +134,7 @@ public final class ResultVote {
       long disputed =
           fullFollowers()
               .filter(other -> agreeing.contains(other.follower))
-              .mapToLong(Progress::differsAt)
+              .mapToLong(other -> other.results().differsAt())
               .max()
               .orElseThrow();
       results.outvote(disputed, agreeing, false);
@@ -152,7 +151,7 @@ public final class ResultVote {
    */
   public boolean isTrusted(Progress follower) {
     if (!results.isOutvoted()) {
-      return follower.differsAt() == 0 || !mayMajorityAgree();
+      return !follower.results().differs() || !mayMajorityAgree();
     }
     List<NodeId> majority = againstLeader.isEmpty() ? results.outvotedBy() : againstLeader;
     return majority.contains(follower.follower)
