@@ -1,14 +1,12 @@
 package io.pekkoraft.cluster.example;
 
+import static io.pekkoraft.cluster.example.CounterApp.COUNTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
-import io.pekkoraft.replicated.Replicated;
-import io.pekkoraft.replicated.ReplicatedValue;
-import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
 import io.pekkoraft.singleton.example.InvoiceNumbers;
@@ -39,17 +37,6 @@ class ReadmeTest {
         "io.pekkoraft.singleton.example.CborSerializable" = jackson-cbor
       }
       """;
-
-  // docs: begin counter
-  static final ReplicatedValue<Long, Long> COUNTER =
-      Replicated.of("counter", 0L, Long.class, (count, delta) -> count + delta);
-
-  static CompletionStage<Long> startAndAddOne(ActorSystem<?> system) {
-    ReplicatedValueRef<Long, Long> counter = PekkoRaft.get(system).start(COUNTER);
-    return counter.ask(1L); // the new count, as soon as a majority has the command on disk
-  }
-
-  // docs: end
 
   // docs: begin test
   static final RaftTestKit KIT = RaftTestKit.replicating(COUNTER).strict();
@@ -108,7 +95,7 @@ class ReadmeTest {
     ApplicationTestKit kit =
         ApplicationTestKit.of(
                 system -> {
-                  counts.add(startAndAddOne(system));
+                  counts.add(PekkoRaft.get(system).start(COUNTER).ask(1L));
                   numbers.add(
                       startAndTakeNumber(system, table).thenApply(InvoiceNumbers.Issued::number));
                 })
