@@ -1,5 +1,12 @@
 package io.pekkoraft.machine;
 
+import static io.pekkoraft.message.PeerMessage.NO_TRANSFER;
+import static io.pekkoraft.role.Messages.appendAccepted;
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.heartbeat;
+import static io.pekkoraft.role.Messages.heartbeatReply;
+import static io.pekkoraft.role.Messages.installSnapshot;
+import static io.pekkoraft.role.Messages.snapshotWanted;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
@@ -21,14 +28,11 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
-import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
-import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.role.OutcomeTest;
 import io.pekkoraft.role.RoleUnderTest;
 import java.util.List;
@@ -56,16 +60,16 @@ class WitnessTest {
   void a_witness_stores_entries_without_payloads_and_compares_logs_when_voting() {
     RoleUnderTest node = witness();
     node.greeted();
-    node.from(B, new AppendEntries(2, slice(LOG, 0, 4).forWitness(), 0, 0, 0));
+    node.from(B, appendEntries(2, slice(LOG, 0, 4).forWitness()));
     node.persistAll();
     assertThat(node.lastTo(B, AppendReply.class).index()).isEqualTo(4);
     assertThat(node.log()).allMatch(LogEntry::lacksPayload);
     assertThat(node.state().log().lastHash()).isEqualTo(LOG[3].hash());
 
     node.elapse(3_000);
-    node.from(C, new VoteRequest(3, LOG[2].position(), 0));
+    node.from(C, new VoteRequest(3, LOG[2].position(), NO_TRANSFER));
     assertThat(node.lastTo(C, VoteReply.class).verdict().granted()).isFalse();
-    node.from(C, new VoteRequest(4, LOG[3].position(), 0));
+    node.from(C, new VoteRequest(4, LOG[3].position(), NO_TRANSFER));
     node.persistAll();
     assertThat(node.lastTo(C, VoteReply.class).verdict().granted()).isTrue();
   }
@@ -80,15 +84,15 @@ class WitnessTest {
     assertThat(node.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
     assertThat(node.sentOf(PreVoteRequest.class)).isEmpty();
 
-    node.from(B, new Heartbeat(2, 0, 1, 7));
-    node.from(B, new TimeoutNow(2, 7, node.state().log().last(), 0));
+    node.from(B, heartbeat(2).sentNanos(1).transferId(7));
+    node.from(B, new TimeoutNow(2, /* transferId= */ 7, node.state().log().last(), 0));
     assertThat(node.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
   }
 
   @Test
   void a_witness_rejects_requests_and_names_the_leader() {
     RoleUnderTest node = witness();
-    node.from(B, new Heartbeat(2, 0, 1, 0));
+    node.from(B, heartbeat(2).sentNanos(1));
     OutcomeTest.Request request = new OutcomeTest.Request(8);
     node.deliver(new NodeCommand.Proposals(List.of(request)));
 
@@ -104,7 +108,7 @@ class WitnessTest {
     SnapshotDescriptor snapshot =
         new SnapshotDescriptor(
             LOG[3].position(), LOG[3].hash(), node.state().configuration(), "", 0, "");
-    node.from(B, new InstallSnapshot(2, snapshot, 0, new Bytes(new byte[0]), 5, 0));
+    node.from(B, installSnapshot(2, snapshot, new Bytes(new byte[0])).sentNanos(5));
     node.persistAll();
 
     assertThat(node.lastTo(B, InstallSnapshotReply.class).done()).isTrue();
@@ -114,7 +118,7 @@ class WitnessTest {
   @Test
   void a_full_member_fails_if_it_receives_entries_without_payloads() {
     RoleUnderTest node = RoleUnderTest.follower(2);
-    node.from(B, new AppendEntries(2, slice(LOG, 0, 4).forWitness(), 0, 0, 0));
+    node.from(B, appendEntries(2, slice(LOG, 0, 4).forWitness()));
     assertThat(node.kind()).isEqualTo(RaftStatus.Role.FAILED);
   }
 
@@ -134,7 +138,7 @@ class WitnessTest {
     assertThat(toB.slice().entries()).noneMatch(LogEntry::lacksPayload);
     assertThat(leader.sentTo(C, AppendEntries.class)).isEmpty();
 
-    leader.from(B, new AppendReply(3, toB.sentNanos(), true, 5, 6, 0));
+    leader.from(B, appendAccepted(3).sentNanos(toB.sentNanos()).previousIndex(5).index(6));
     assertThat(leader.state().commitIndex()).isEqualTo(6);
     assertThat(leader.lastTo(C, AppendEntries.class).slice().entries())
         .hasSize(1)
@@ -153,12 +157,12 @@ class WitnessTest {
     for (int i = 0; i < 11; i++) {
       leader.beat(1);
       Heartbeat heartbeat = leader.lastTo(C, Heartbeat.class);
-      leader.from(C, new HeartbeatReply(3, heartbeat.sentNanos(), 5, 5));
+      leader.from(C, heartbeatReply(3).sentNanos(heartbeat.sentNanos()).matchIndex(5).lastIndex(5));
     }
 
     AppendEntries append = leader.lastTo(C, AppendEntries.class);
     assertThat(append.slice().lastIndex()).isEqualTo(6);
-    leader.from(C, new AppendReply(3, append.sentNanos(), true, 5, 6, 0));
+    leader.from(C, appendAccepted(3).sentNanos(append.sentNanos()).previousIndex(5).index(6));
     assertThat(leader.state().commitIndex()).isEqualTo(6);
   }
 
@@ -177,7 +181,7 @@ class WitnessTest {
     List.of(B, D, E, C).forEach(follower -> accept(leader, follower));
     takeSnapshot(leader, 4);
     // While d fetches that snapshot, the entries after the snapshot stay on disk.
-    leader.from(D, new SnapshotWanted(3, 4, leader.state().snapshot(), 0, 0));
+    leader.from(D, snapshotWanted(3).index(4).snapshot(leader.state().snapshot()));
 
     // The witness gets no entry until the slow member b has it. The entries that both of them need
     // are evicted from the leader's memory.
@@ -189,7 +193,7 @@ class WitnessTest {
     }
     takeSnapshot(leader, 8);
     assertThat(leader.state().log().reaches(5)).isFalse();
-    leader.from(C, new HeartbeatReply(3, leader.ports.now, 5, 5));
+    leader.from(C, heartbeatReply(3).sentNanos(leader.ports.now).matchIndex(5).lastIndex(5));
     assertThat(leader.ports.logRead).isEmpty();
 
     accept(leader, B);
@@ -208,12 +212,9 @@ class WitnessTest {
     AppendEntries probe = leader.lastTo(follower, AppendEntries.class);
     leader.from(
         follower,
-        new AppendReply(
-            3,
-            probe.sentNanos(),
-            true,
-            probe.slice().previous().index(),
-            probe.slice().lastIndex(),
-            0));
+        appendAccepted(3)
+            .sentNanos(probe.sentNanos())
+            .previousIndex(probe.slice().previous().index())
+            .index(probe.slice().lastIndex()));
   }
 }

@@ -1,5 +1,8 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.message.PeerMessage.NO_TRANSFER;
+import static io.pekkoraft.role.Messages.appendRefused;
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
@@ -12,7 +15,6 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.ConnectionClosed;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
@@ -74,7 +76,9 @@ class ElectionTest {
     node.elapse(2_000);
     node.fire(Timeout.ELECTION);
 
-    node.from(NodeId.of(rival), new PreVoteRequest(6, 1, new LogPosition(rivalsLog, rivalsLog)));
+    node.from(
+        NodeId.of(rival),
+        new PreVoteRequest(6, /* round= */ 1, new LogPosition(rivalsLog, rivalsLog)));
     node.from(B, new PreVoteReply(6, round(node), VoteVerdict.GRANT));
 
     assertThat(node.kind()).isEqualTo(expected);
@@ -109,7 +113,7 @@ class ElectionTest {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     for (int i = 0; i < 50; i++) {
       node.elapse(900);
-      node.from(B, new Heartbeat(5, 0, 0, 0));
+      node.from(B, heartbeat(5));
       node.fire(Timeout.ELECTION);
     }
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
@@ -143,7 +147,7 @@ class ElectionTest {
     RoleUnderTest node = follower(C);
     node.deliver(new ConnectionClosed(C));
     node.elapse(900);
-    node.from(C, new Heartbeat(5, 1, 0, 0));
+    node.from(C, heartbeat(5).commitIndex(1));
     node.elapse(900);
     node.fire(Timeout.ELECTION);
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
@@ -174,7 +178,7 @@ class ElectionTest {
   private static RoleUnderTest follower(NodeId leader) {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(2_000);
-    node.from(leader, new Heartbeat(5, 0, 0, 0));
+    node.from(leader, heartbeat(5));
     return node;
   }
 
@@ -207,7 +211,7 @@ class ElectionTest {
   void a_round_ends_when_a_leader_is_heard() {
     RoleUnderTest node = preCandidate();
     long round = round(node);
-    node.from(C, new Heartbeat(5, 0, 0, 0));
+    node.from(C, heartbeat(5));
     node.from(B, new PreVoteReply(6, round, VoteVerdict.GRANT));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
 
@@ -282,7 +286,7 @@ class ElectionTest {
   @Test
   void a_candidate_follows_the_leader_of_its_term() {
     RoleUnderTest node = candidate();
-    node.from(B, new Heartbeat(6, 0, 0, 0));
+    node.from(B, heartbeat(6));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
     assertThat(node.role().leader()).isEqualTo(B);
   }
@@ -293,10 +297,10 @@ class ElectionTest {
   void a_restarted_voter_refuses_its_vote_until_the_candidate_has_answered_its_stale_disk_check() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(2_000);
-    node.from(B, new VoteRequest(6, AHEAD, 0));
+    node.from(B, new VoteRequest(6, AHEAD, NO_TRANSFER));
     assertThat(node.lastTo(B, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
     node.greeted();
-    node.from(B, new VoteRequest(6, AHEAD, 0));
+    node.from(B, new VoteRequest(6, AHEAD, NO_TRANSFER));
     node.persistAll();
     assertThat(node.lastTo(B, VoteReply.class).verdict()).isEqualTo(VoteVerdict.GRANT);
   }
@@ -306,9 +310,10 @@ class ElectionTest {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.greeted();
     node.elapse(2_000);
-    node.from(B, new VoteRequest(6, AHEAD, 0));
+    node.from(B, new VoteRequest(6, AHEAD, NO_TRANSFER));
     assertThat(node.sentOf(VoteReply.class)).isEmpty();
-    node.from(C, new VoteRequest(7, AHEAD, 0)); // makes the unsent vote of term 6 obsolete
+    node.from(
+        C, new VoteRequest(7, AHEAD, NO_TRANSFER)); // makes the unsent vote of term 6 obsolete
     node.persistAll();
 
     assertThat(node.sentTo(B, VoteReply.class)).isEmpty();
@@ -323,13 +328,13 @@ class ElectionTest {
     RoleUnderTest before = RoleUnderTest.follower(5, terms(1));
     before.greeted();
     before.elapse(2_000);
-    before.from(B, new VoteRequest(6, AHEAD, 0));
+    before.from(B, new VoteRequest(6, AHEAD, NO_TRANSFER));
 
     RoleUnderTest after = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
     after.recover(before.ports.writes.stream().map(RecordingPorts.Write::batch).toList());
     after.elapse(1_000);
-    after.from(C, new VoteRequest(6, AHEAD, 0));
-    after.from(B, new VoteRequest(6, AHEAD, 0));
+    after.from(C, new VoteRequest(6, AHEAD, NO_TRANSFER));
+    after.from(B, new VoteRequest(6, AHEAD, NO_TRANSFER));
     assertThat(after.lastTo(C, VoteReply.class).verdict()).isEqualTo(VoteVerdict.ALREADY_VOTED);
     assertThat(after.lastTo(B, VoteReply.class).verdict()).isEqualTo(VoteVerdict.GRANT);
   }
@@ -338,7 +343,7 @@ class ElectionTest {
   void a_restarted_voter_refuses_pre_votes_for_an_election_timeout() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(999);
-    node.from(B, new PreVoteRequest(6, 1, AHEAD));
+    node.from(B, new PreVoteRequest(6, /* round= */ 1, AHEAD));
     assertThat(node.lastTo(B, PreVoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
   }
 
@@ -449,7 +454,7 @@ class ElectionTest {
   @Test
   void a_leader_steps_down_before_it_adopts_a_newer_term() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
-    leader.from(B, new AppendReply(9, 0, false, 0, 0, 0));
+    leader.from(B, appendRefused(9));
     assertThat(leader.kind()).isEqualTo(Role.FOLLOWER);
     assertThat(leader.state().term()).isEqualTo(9);
     assertThat(leader.log()).allMatch(entry -> entry.term() <= 2);

@@ -1,16 +1,16 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.role.Messages.applied;
+import static io.pekkoraft.role.Messages.header;
+import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
-import static io.pekkoraft.role.RoleUnderTest.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
-import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,12 +23,17 @@ class FeatureTest {
    * Returns the result hashes in the leader's next heartbeat to B.
    */
   private List<Integer> resultsSentTo(long bootId, long features) {
-    Header header = new Header(GROUP, B, 1, bootId, A, 1, RoleUnderTest.OWN_BOOT_ID, features);
+    Header header = header(B, A).fromLife(bootId).features(features).build();
     leader.deliver(
         new Envelope(
             header,
-            new HeartbeatReply(
-                leader.state().term(), leader.ports.now, 1, 1, 0, 1, 0, 0, 0, 1, 99, 0)));
+            heartbeatReply(leader.state().term())
+                .sentNanos(leader.ports.now)
+                .matchIndex(1)
+                .lastIndex(1)
+                .appliedIndex(1)
+                .resultHash(99)
+                .build()));
     leader.forgetSent();
     leader.beat(1);
     return leader.lastTo(B, Heartbeat.class).results();
@@ -36,7 +41,7 @@ class FeatureTest {
 
   @Test
   void result_hashes_are_sent_only_to_a_member_that_supports_them() {
-    leader.deliver(new NodeCommand.Applied(1, 0, 0, 0, 1, new int[] {7}));
+    leader.deliver(applied(1).dueNanos(0).results(new int[] {7}).build());
 
     assertThat(resultsSentTo(100, Feature.ALL)).hasSize(1);
     assertThat(resultsSentTo(101, 0)).isEmpty();
@@ -45,7 +50,7 @@ class FeatureTest {
 
   @Test
   void a_member_of_an_earlier_release_gets_cumulative_hashes_instead_of_one_per_result() {
-    leader.deliver(new NodeCommand.Applied(1, 0, 0, 0, 1, new int[] {7}));
+    leader.deliver(applied(1).dueNanos(0).results(new int[] {7}).build());
 
     assertThat(resultsSentTo(100, Feature.ALL)).containsExactly(7);
     assertThat(resultsSentTo(101, Feature.SINGLE_RESULTS.removeFrom(Feature.ALL)))

@@ -1,5 +1,6 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.terms;
@@ -10,7 +11,6 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -58,7 +58,7 @@ class ForwardingTest {
   void a_deposed_leader_does_not_refuse_the_duplicate_of_an_appended_request() {
     RoleUnderTest node = RoleUnderTest.leader(1);
     node.from(B, FORWARD);
-    node.from(B, new Heartbeat(node.state().term() + 1, 0, 0, 0)); // deposed
+    node.from(B, heartbeat(node.state().term() + 1)); // deposed
     node.from(B, FORWARD);
 
     assertThat(node.sentTo(B, ForwardReply.class))

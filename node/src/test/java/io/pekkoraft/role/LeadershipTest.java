@@ -1,5 +1,6 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.RoleUnderTest.MILLI;
@@ -11,7 +12,6 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.LivesHeard;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +73,7 @@ public class LeadershipTest {
   void the_lease_ends_when_a_newer_term_is_seen() {
     RoleUnderTest leader = leading();
     Leadership leadership = leadership(leader);
-    leader.from(B, new HeartbeatReply(3, 0, 0, 0));
+    leader.from(B, heartbeatReply(3));
     assertThat(leadership.isOver()).isTrue();
     assertThat(leader.ports.leadership()).isNull();
   }
@@ -104,12 +104,12 @@ public class LeadershipTest {
   void a_reply_to_a_heartbeat_from_an_earlier_term_is_ignored() {
     RoleUnderTest leader = caughtUp();
     long sentInTerm2 = leader.ports.now;
-    leader.from(B, new HeartbeatReply(3, 0, 0, 0));
+    leader.from(B, heartbeatReply(3));
     leader.persistAll();
     leader.win().persistAll();
     assertThat(leader.state().term()).isEqualTo(4);
     leader.forgetSent();
-    leader.from(C, new HeartbeatReply(4, sentInTerm2, 3, 3));
+    leader.from(C, heartbeatReply(4).sentNanos(sentInTerm2).matchIndex(3).lastIndex(3));
     assertThat(leader.state().commitIndex()).isEqualTo(2);
     assertThat(leader.sent()).isEmpty();
   }

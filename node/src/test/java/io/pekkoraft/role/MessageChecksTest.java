@@ -1,9 +1,17 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.message.PeerMessage.NO_TRANSFER;
+import static io.pekkoraft.role.Messages.appendAccepted;
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.appendRefused;
+import static io.pekkoraft.role.Messages.header;
+import static io.pekkoraft.role.Messages.heartbeat;
+import static io.pekkoraft.role.Messages.heartbeatReply;
+import static io.pekkoraft.role.Messages.installSnapshot;
+import static io.pekkoraft.role.Messages.installSnapshotReply;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
-import static io.pekkoraft.role.RoleUnderTest.GROUP;
 import static io.pekkoraft.role.RoleUnderTest.slice;
 import static io.pekkoraft.role.RoleUnderTest.terms;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,14 +28,9 @@ import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
-import io.pekkoraft.message.PeerMessage.InstallSnapshot;
-import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
@@ -56,14 +59,14 @@ class MessageChecksTest {
     return List.of(
         new PreVoteRequest(NEWER, 1, new LogPosition(9, 9)),
         new PreVoteReply(NEWER, 1, VoteVerdict.LOG_BEHIND),
-        new VoteRequest(NEWER, new LogPosition(9, 9), 0),
+        new VoteRequest(NEWER, new LogPosition(9, 9), NO_TRANSFER),
         new VoteReply(NEWER, VoteVerdict.GRANT),
-        new Heartbeat(NEWER, 2, 0, 0),
-        new HeartbeatReply(NEWER, 0, 2, 2),
-        new AppendEntries(NEWER, slice(LOG, 1, 2), 2, 0, 0),
-        new AppendReply(NEWER, 0, true, 1, 2, 0),
-        new InstallSnapshot(NEWER, snapshot, 0, new Bytes(new byte[1]), 0, 0),
-        new InstallSnapshotReply(NEWER, 0, 9, 1, true),
+        heartbeat(NEWER).commitIndex(2).build(),
+        heartbeatReply(NEWER).matchIndex(2).lastIndex(2).build(),
+        appendEntries(NEWER, slice(LOG, 1, 2)).commitIndex(2).build(),
+        appendAccepted(NEWER).previousIndex(1).index(2).build(),
+        installSnapshot(NEWER, snapshot, new Bytes(new byte[1])).build(),
+        installSnapshotReply(NEWER).snapshotIndex(9).nextOffset(1).done(true).build(),
         new OtherLife(NEWER),
         new ForwardProposal(NEWER, 1, new Bytes(new byte[1])),
         new ForwardReply(NEWER, 1, new Outcome.NoLeader("")));
@@ -72,19 +75,19 @@ class MessageChecksTest {
   private static Map<Header, IdentityRule.Verdict> wrongHeaders() {
     Map<Header, IdentityRule.Verdict> headers = new LinkedHashMap<>();
     headers.put(
-        new Header(new GroupIdentity("other", "group", 1), B, 1, 100, A, 1, 1),
+        header(B, A).group(new GroupIdentity("other", "group", 1)).build(),
         IdentityRule.Verdict.WRONG_CLUSTER);
     headers.put(
-        new Header(new GroupIdentity("cluster", "other", 1), B, 1, 100, A, 1, 1),
+        header(B, A).group(new GroupIdentity("cluster", "other", 1)).build(),
         IdentityRule.Verdict.WRONG_GROUP);
     headers.put(
-        new Header(new GroupIdentity("cluster", "group", 2), B, 1, 100, A, 1, 1),
+        header(B, A).group(new GroupIdentity("cluster", "group", 2)).build(),
         IdentityRule.Verdict.WRONG_GROUP);
-    headers.put(new Header(GROUP, B, 1, 100, C, 1, 1), IdentityRule.Verdict.WRONG_NODE);
-    headers.put(new Header(GROUP, B, 1, 100, A, 2, 1), IdentityRule.Verdict.OTHER_INCARNATION);
-    headers.put(new Header(GROUP, B, 1, 100, A, 1, 8), IdentityRule.Verdict.OTHER_LIFE);
-    headers.put(new Header(GROUP, B, 2, 100, A, 1, 1), IdentityRule.Verdict.SENDER_INCARNATION);
-    headers.put(new Header(GROUP, A, 1, 100, A, 1, 1), IdentityRule.Verdict.OWN_NAME);
+    headers.put(header(B, C).build(), IdentityRule.Verdict.WRONG_NODE);
+    headers.put(header(B, A).toIncarnation(2).build(), IdentityRule.Verdict.OTHER_INCARNATION);
+    headers.put(header(B, A).toLife(8).build(), IdentityRule.Verdict.OTHER_LIFE);
+    headers.put(header(B, A).fromIncarnation(2).build(), IdentityRule.Verdict.SENDER_INCARNATION);
+    headers.put(header(A, A).build(), IdentityRule.Verdict.OWN_NAME);
     return headers;
   }
 
@@ -115,9 +118,8 @@ class MessageChecksTest {
   void a_reply_without_a_boot_id_or_from_a_non_member_is_dropped(PeerMessage message) {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     if (message.answers()) {
-      node.deliver(new Envelope(new Header(GROUP, B, 1, 100, A, 1, 0), message));
-      node.deliver(
-          new Envelope(new Header(GROUP, NodeId.of("stranger"), 1, 100, A, 1, 1), message));
+      node.deliver(new Envelope(header(B, A).toLife(Header.UNKNOWN_LIFE).build(), message));
+      node.deliver(new Envelope(header(NodeId.of("stranger"), A).build(), message));
       assertThat(node.ports.dropped)
           .containsExactly(IdentityRule.Verdict.OTHER_LIFE, IdentityRule.Verdict.NOT_A_MEMBER);
       assertThat(node.state().term()).isEqualTo(5);
@@ -128,7 +130,7 @@ class MessageChecksTest {
   @MethodSource("everyMessage")
   void only_vote_requests_are_accepted_from_a_non_member(PeerMessage message) {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
-    Header stranger = new Header(GROUP, NodeId.of("stranger"), 1, 100, A, 1, 1);
+    Header stranger = header(NodeId.of("stranger"), A).build();
     long heard = node.runtime.contact().atNanos();
     node.deliver(new Envelope(stranger, message));
     if (message instanceof PreVoteRequest || message instanceof VoteRequest) {
@@ -144,7 +146,7 @@ class MessageChecksTest {
   @Test
   void a_timeout_now_from_a_non_member_is_dropped() {
     only_vote_requests_are_accepted_from_a_non_member(
-        new PeerMessage.TimeoutNow(6, 1, LogPosition.ZERO));
+        new PeerMessage.TimeoutNow(6, /* transferId= */ 1, LogPosition.ZERO));
   }
 
   @ParameterizedTest
@@ -171,13 +173,13 @@ class MessageChecksTest {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.greeted();
     node.elapse(999);
-    node.from(B, new VoteRequest(NEWER, new LogPosition(9, 9), 0));
+    node.from(B, new VoteRequest(NEWER, new LogPosition(9, 9), NO_TRANSFER));
 
     assertThat(node.lastTo(B, VoteReply.class)).isEqualTo(new VoteReply(5, VoteVerdict.HOLD_OFF));
     assertThat(node.state().term()).isEqualTo(5);
 
     node.elapse(1);
-    node.from(B, new VoteRequest(NEWER, new LogPosition(9, 9), 0));
+    node.from(B, new VoteRequest(NEWER, new LogPosition(9, 9), NO_TRANSFER));
     assertThat(node.state().term()).isEqualTo(NEWER);
     assertThat(node.state().votedFor()).isEqualTo(B);
   }
@@ -187,13 +189,14 @@ class MessageChecksTest {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.greeted();
     node.elapse(5_000);
-    node.from(B, new Heartbeat(5, 0, 0, 0));
-    node.from(C, new AppendReply(7, 0, false, 0, 0, 0)); // c is in term 7
+    node.from(B, heartbeat(5));
+    node.from(C, appendRefused(7)); // c is in term 7
     assertThat(node.state().term()).isEqualTo(7);
-    node.from(C, new VoteRequest(8, new LogPosition(9, 9), 0));
+    node.from(C, new VoteRequest(8, new LogPosition(9, 9), NO_TRANSFER));
     assertThat(node.lastTo(C, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
 
-    node.from(B, new VoteRequest(8, new LogPosition(9, 9), 0)); // b, the last leader, is exempt
+    node.from(
+        B, new VoteRequest(8, new LogPosition(9, 9), NO_TRANSFER)); // b, the last leader, is exempt
     node.persistAll();
     assertThat(node.lastTo(B, VoteReply.class)).isEqualTo(new VoteReply(8, VoteVerdict.GRANT));
   }
@@ -203,13 +206,13 @@ class MessageChecksTest {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.greeted();
     leader.elapse(3_000); // after a pause, a vote request may be handled before waiting replies
-    leader.from(B, new VoteRequest(9, new LogPosition(9, 9), 0));
+    leader.from(B, new VoteRequest(9, new LogPosition(9, 9), NO_TRANSFER));
     assertThat(leader.lastTo(B, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(leader.kind()).isEqualTo(RaftStatus.Role.LEADER);
 
     leader.beat(9);
     assertThat(leader.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
-    leader.from(B, new VoteRequest(9, new LogPosition(9, 9), 0));
+    leader.from(B, new VoteRequest(9, new LogPosition(9, 9), NO_TRANSFER));
     leader.persistAll();
     assertThat(leader.lastTo(B, VoteReply.class)).isEqualTo(new VoteReply(9, VoteVerdict.GRANT));
   }
@@ -218,8 +221,8 @@ class MessageChecksTest {
   void leader_stickiness_also_applies_to_a_deposed_leader() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.elapse(500);
-    leader.from(C, new AppendReply(7, 0, false, 0, 0, 0));
-    leader.from(B, new VoteRequest(8, new LogPosition(9, 9), 0));
+    leader.from(C, appendRefused(7));
+    leader.from(B, new VoteRequest(8, new LogPosition(9, 9), NO_TRANSFER));
 
     assertThat(leader.lastTo(B, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
   }
@@ -247,11 +250,11 @@ class MessageChecksTest {
   void a_pre_vote_refusal_carries_the_voters_current_term_and_its_receiver_adopts_that_term() {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.elapse(5_000);
-    node.from(B, new PreVoteRequest(3, 3, new LogPosition(9, 9)));
+    node.from(B, new PreVoteRequest(3, /* round= */ 3, new LogPosition(9, 9)));
     assertThat(node.lastTo(B, PreVoteReply.class))
-        .isEqualTo(new PreVoteReply(5, 3, VoteVerdict.OLD_TERM));
+        .isEqualTo(new PreVoteReply(5, /* round= */ 3, VoteVerdict.OLD_TERM));
 
-    node.from(B, new PreVoteReply(9, 99, VoteVerdict.LOG_BEHIND));
+    node.from(B, new PreVoteReply(9, /* round= */ 99, VoteVerdict.LOG_BEHIND));
     assertThat(node.state().term()).isEqualTo(9);
     assertThat(node.state().votedFor()).isNull();
   }
@@ -261,17 +264,18 @@ class MessageChecksTest {
   @Test
   void the_leader_of_an_older_term_is_told_the_newer_term() { // Raft 5.1
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
-    node.from(B, new Heartbeat(4, 2, 7, 0));
-    assertThat(node.lastTo(B, HeartbeatReply.class)).isEqualTo(new HeartbeatReply(5, 7, 0, 0));
+    node.from(B, heartbeat(4).commitIndex(2).sentNanos(7));
+    assertThat(node.lastTo(B, HeartbeatReply.class))
+        .isEqualTo(heartbeatReply(5).sentNanos(7).build());
     assertThat(node.runtime.contact().leaderOf(5)).isNull();
   }
 
   @Test
   void a_term_above_the_limit_is_dropped_with_an_alarm() {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
-    node.from(B, new Heartbeat(5 + 1_000_000_000, 0, 0, 0));
+    node.from(B, heartbeat(5 + 1_000_000_000));
     assertThat(node.state().term()).isEqualTo(1_000_000_005);
-    node.from(B, new Heartbeat(TermRule.LIMIT + 1, 0, 0, 0));
+    node.from(B, heartbeat(TermRule.LIMIT + 1));
     assertThat(node.state().term()).isEqualTo(1_000_000_005);
     assertThat(node.ports.alarms).hasSize(1);
   }
@@ -294,7 +298,7 @@ class MessageChecksTest {
 
   @Test
   void the_term_of_a_granted_pre_vote_is_not_compared() {
-    assertThat(TermRule.decide(new PreVoteReply(9, 1, VoteVerdict.GRANT), 1))
+    assertThat(TermRule.decide(new PreVoteReply(9, /* round= */ 1, VoteVerdict.GRANT), 1))
         .isEqualTo(TermRule.Verdict.UNRELATED);
   }
 
@@ -302,15 +306,15 @@ class MessageChecksTest {
   void two_leaders_in_one_term_stop_the_node_and_change_nothing() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     List<LogEntry> before = leader.log();
-    leader.from(B, new AppendEntries(2, slice(terms(1, 2, 2), 1, 3), 3, 0, 0));
+    leader.from(B, appendEntries(2, slice(terms(1, 2, 2), 1, 3)).commitIndex(3));
 
     assertThat(leader.kind()).isEqualTo(RaftStatus.Role.FAILED);
     assertThat(leader.ports.alarms).hasSize(1);
     assertThat(leader.log()).isEqualTo(before);
 
     RoleUnderTest follower = RoleUnderTest.follower(2, LOG);
-    follower.from(B, new Heartbeat(2, 0, 0, 0));
-    follower.from(C, new Heartbeat(2, 0, 0, 0));
+    follower.from(B, heartbeat(2));
+    follower.from(C, heartbeat(2));
     assertThat(follower.kind()).isEqualTo(RaftStatus.Role.FAILED);
   }
 }

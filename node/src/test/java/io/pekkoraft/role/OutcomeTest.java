@@ -1,5 +1,7 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.RoleUnderTest.slice;
@@ -14,10 +16,8 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Proposals;
 import io.pekkoraft.message.OutcomeEncoding;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.replication.ReplicationTest;
 import java.util.ArrayList;
@@ -134,7 +134,7 @@ public class OutcomeTest {
   @Test
   void a_follower_forwards_a_request_to_its_leader() {
     RoleUnderTest node = RoleUnderTest.follower(1);
-    node.from(B, new Heartbeat(1, 0, 0, 0));
+    node.from(B, heartbeat(1));
     Request request = propose(node, 1);
     long id = node.lastForwardedTo(B).requestId();
     assertThat(request.mayTakeEffect).isTrue();
@@ -147,7 +147,7 @@ public class OutcomeTest {
   @Test
   void a_command_that_is_too_large_is_refused_by_followers_and_by_the_leader() {
     RoleUnderTest node = RoleUnderTest.follower(1);
-    node.from(B, new Heartbeat(1, 0, 0, 0));
+    node.from(B, heartbeat(1));
     assertThat(propose(node, 70_000).outcomes).containsExactly(new Outcome.TooLarge(1 << 16));
     assertThat(propose(ReplicationTest.caughtUp(), 70_000).outcomes)
         .containsExactly(new Outcome.TooLarge(1 << 16));
@@ -202,10 +202,10 @@ public class OutcomeTest {
   void a_request_whose_entry_is_replaced_completes_once_as_indeterminate() {
     RoleUnderTest leader = ReplicationTest.caughtUp(); // leads term 2; entries of terms 1 and 2
     Request request = propose(leader, 1);
-    leader.from(C, new AppendEntries(3, slice(terms(1, 3, 3), 1, 1), 0, 0, 0));
+    leader.from(C, appendEntries(3, slice(terms(1, 3, 3), 1, 1)));
     assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Indeterminate.class);
 
-    leader.from(C, new Heartbeat(3, 3, 0, 0));
+    leader.from(C, heartbeat(3).commitIndex(3));
     assertThat(leader.ports.appliedRequests).doesNotContain(request);
     assertThat(request.outcomes).hasSize(1);
   }
@@ -256,7 +256,7 @@ public class OutcomeTest {
   @Test
   void a_follower_does_not_forward_a_request_that_is_bound_to_a_term() {
     RoleUnderTest node = RoleUnderTest.follower(1);
-    node.from(B, new Heartbeat(1, 0, 0, 0));
+    node.from(B, heartbeat(1));
     Request request = new Request(1, 1);
     node.deliver(new Proposals(List.of(request)));
 
@@ -267,7 +267,7 @@ public class OutcomeTest {
   @Test
   void a_member_whose_handler_throws_fails_without_sending_or_writing_anything() {
     RoleUnderTest node = RoleUnderTest.follower(1, terms(1));
-    node.from(B, new Heartbeat(1, 0, 0, 0));
+    node.from(B, heartbeat(1));
     node.forgetSent();
     node.deliver(
         new Proposals(

@@ -115,7 +115,10 @@ public final class RoleUnderTest {
   public void greeted() {
     for (Member member : configuration.voters()) {
       if (!member.id().equals(A)) {
-        from(member.id(), new Acknowledged(0, LogPosition.ZERO, LogPosition.ZERO, 0, 0));
+        from(
+            member.id(),
+            new Acknowledged(
+                0, LogPosition.ZERO, LogPosition.ZERO, /* knownStart= */ 0, /* ownStart= */ 0));
       }
     }
     persistAll();
@@ -165,6 +168,10 @@ public final class RoleUnderTest {
 
   public void from(NodeId peer, PeerMessage message) {
     deliver(new Envelope(headerFrom(peer), message));
+  }
+
+  public void from(NodeId peer, Messages.Builder message) {
+    from(peer, message.build());
   }
 
   public Header headerFrom(NodeId peer) {
@@ -275,14 +282,14 @@ public final class RoleUnderTest {
     return new NodeSettings(
         Duration.ofMillis(100),
         Duration.ofMillis(1000),
-        0.1,
+        /* driftBound= */ 0.1,
         maxAppendEntries,
-        1 << 20,
-        3,
-        1 << 16,
-        1 << 20,
+        /* maxAppendBytes= */ 1 << 20,
+        /* maxInflightAppends= */ 3,
+        /* maxCommandBytes= */ 1 << 16,
+        /* maxUncommittedBytes= */ 1 << 20,
         retainedLogBytes,
-        4);
+        /* snapshotPartBytes= */ 4);
   }
 
   public static Configuration configuration(String... members) {

@@ -2,6 +2,8 @@ package io.pekkoraft.role;
 
 import static io.pekkoraft.role.LeadershipTest.leadership;
 import static io.pekkoraft.role.LeadershipTest.leading;
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.slice;
 import static io.pekkoraft.role.RoleUnderTest.terms;
@@ -16,8 +18,6 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ class SkippedCommandTest {
   @Test
   void a_rollback_withholds_the_lease_even_if_nothing_was_applied_since_the_snapshot() {
     RoleUnderTest leader = leading();
-    leader.deliver(new NodeCommand.SnapshotTaken(2, "snapshot-2", 10, "hash-2"));
+    leader.deliver(new NodeCommand.SnapshotTaken(2, "snapshot-2", /* length= */ 10, "hash-2"));
     OutcomeTest.propose(leader, 1);
     accept(leader, B);
     leader.persistAll();
@@ -96,14 +96,14 @@ class SkippedCommandTest {
     RoleUnderTest node =
         RoleUnderTest.recovered(
             new RoleUnderTest(RoleUnderTest.settings(16, 200), 0, "a", "b", "c"), 1);
-    node.from(B, new AppendEntries(1, slice(LOG, 0, 3), 3, 0, 0));
+    node.from(B, appendEntries(1, slice(LOG, 0, 3)).commitIndex(3));
     node.persistAll();
     assertThat(node.ports.applied).hasSize(3);
     return node;
   }
 
   private static void appendSkip(RoleUnderTest node, long commitIndex) {
-    node.from(B, new AppendEntries(1, slice(LOG, 3, 4), commitIndex, 0, 0));
+    node.from(B, appendEntries(1, slice(LOG, 3, 4)).commitIndex(commitIndex));
     node.persistAll();
   }
 
@@ -123,7 +123,7 @@ class SkippedCommandTest {
     node.deliver(new NodeCommand.Applied(3));
     assertThat(node.ports.snapshotsAskedFor).isZero();
 
-    node.from(B, new Heartbeat(1, 4, 0, 0));
+    node.from(B, heartbeat(1).commitIndex(4));
     node.deliver(new NodeCommand.Applied(0));
     node.deliver(new NodeCommand.Applied(4));
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
@@ -135,7 +135,7 @@ class SkippedCommandTest {
     node.deliver(new NodeCommand.Applied(3));
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
     appendSkip(node, 3);
-    node.deliver(new NodeCommand.SnapshotTaken(3, "snapshot-3", 10, "hash-3"));
+    node.deliver(new NodeCommand.SnapshotTaken(3, "snapshot-3", /* length= */ 10, "hash-3"));
     assertThat(node.state().snapshotIndex()).isZero();
   }
 
@@ -202,7 +202,7 @@ class SkippedCommandTest {
     appendSkip(node, 4);
     node.deliver(new NodeCommand.Applied(0));
     node.deliver(new NodeCommand.StateMachineFailed(2, new IllegalStateException("disk full")));
-    node.from(B, new Heartbeat(1, 4, 0, 0));
+    node.from(B, heartbeat(1).commitIndex(4));
     assertThat(node.lastTo(B, HeartbeatReply.class).awaitsStateAt()).isEqualTo(2);
   }
 }

@@ -74,7 +74,7 @@ class SnapshotOnDemandTest {
   void a_state_machine_with_its_own_store_writes_a_snapshot_file_only_for_a_backup() {
     apply(4);
     ask(false);
-    node.deliver(new SnapshotTaken(4, "", 0, ""));
+    node.deliver(new SnapshotTaken(4, "", /* length= */ 0, ""));
     assertThat(answers).containsExactly(4L);
 
     ask(true);

@@ -1,5 +1,7 @@
 package io.pekkoraft.role;
 
+import static io.pekkoraft.role.Messages.appendRefused;
+import static io.pekkoraft.role.Messages.installSnapshotReply;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.RoleUnderTest.terms;
@@ -13,9 +15,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
-import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.role.replication.ReplicationTest;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -43,13 +43,13 @@ class SnapshotWindowTest {
           new NodeSettings(
               Duration.ofMillis(100),
               Duration.ofMillis(1000),
-              0.1,
-              16,
-              1024,
+              /* driftBound= */ 0.1,
+              /* maxAppendEntries= */ 16,
+              /* maxAppendBytes= */ 1024,
               MAX_PARTS,
-              1024,
-              4096,
-              4096,
+              /* maxCommandBytes= */ 1024,
+              /* maxUncommittedBytes= */ 4096,
+              /* retainedLogBytes= */ 4096,
               PART),
           0,
           "a",
@@ -65,7 +65,8 @@ class SnapshotWindowTest {
     leader.recover(List.of(new LogBatch(new HardState(2, null), SNAPSHOT, 0, List.of())));
     leader.win().persistAll();
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
-    leader.from(B, new AppendReply(3, probe.sentNanos(), false, 4, 1, 1));
+    leader.from(
+        B, appendRefused(3).sentNanos(probe.sentNanos()).previousIndex(4).index(1).conflictTerm(1));
   }
 
   /** Completes all pending disk reads, and returns the offsets of the parts that were sent. */
@@ -83,7 +84,12 @@ class SnapshotWindowTest {
   }
 
   private void answer(InstallSnapshot part, long nextOffset) {
-    leader.from(B, new InstallSnapshotReply(3, part.sentNanos(), 4, nextOffset, false));
+    leader.from(
+        B,
+        installSnapshotReply(3)
+            .sentNanos(part.sentNanos())
+            .snapshotIndex(4)
+            .nextOffset(nextOffset));
   }
 
   /** Acknowledges the oldest part in flight. */

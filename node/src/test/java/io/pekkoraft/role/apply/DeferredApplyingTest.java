@@ -1,5 +1,7 @@
 package io.pekkoraft.role.apply;
 
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,8 +11,6 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.Placed;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
@@ -41,7 +41,7 @@ class DeferredApplyingTest {
     long hash = last == 0 ? ChainHash.EMPTY : log.get(last - 1).hash();
     log.add(LogEntry.following(hash, last + 1L, 1, LogEntry.Kind.COMMAND, new byte[bytes]));
     var slice = RoleUnderTest.slice(log.toArray(LogEntry[]::new), last, last + 1);
-    node.from(B, new AppendEntries(1, slice, log.size(), 0, 0, 0, List.of(placed)));
+    node.from(B, appendEntries(1, slice).commitIndex(log.size()).placed(List.of(placed)));
     node.persistAll();
   }
 
@@ -57,7 +57,7 @@ class DeferredApplyingTest {
     assertThat(node.state().commitIndex()).isEqualTo(2);
     assertThat(node.ports.applied).isEmpty();
 
-    node.from(B, new Heartbeat(1, 3, 0, 0));
+    node.from(B, heartbeat(1).commitIndex(3));
     assertThat(node.ports.applied).isEqualTo(log);
   }
 
@@ -105,7 +105,8 @@ class DeferredApplyingTest {
     commit(1);
     Request read = submit(Request.read(1, ReadConsistency.linearizable()));
     commit(1);
-    node.from(B, new ReadIndexReply(1, node.lastTo(B, ReadIndexRequest.class).round(), 2));
+    node.from(
+        B, new ReadIndexReply(1, node.lastTo(B, ReadIndexRequest.class).round(), /* index= */ 2));
     assertThat(node.ports.queried).containsExactly(read);
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.role.apply;
 
+import static io.pekkoraft.role.Messages.appendEntries;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +16,6 @@ import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.NodeCommand.Applied;
 import io.pekkoraft.message.NodeCommand.LogRead;
 import io.pekkoraft.message.NodeCommand.StateMachineFailed;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.RoleUnderTest;
@@ -63,7 +63,7 @@ class StoppedFollowerLogTest {
   private long offerThrough(int last) {
     for (int index = (int) node.state().log().lastIndex() + 1; index <= last; index++) {
       var slice = RoleUnderTest.slice(log, index - 1, index);
-      node.from(C, new AppendEntries(1, slice, index, node.ports.now, 0));
+      node.from(C, appendEntries(1, slice).commitIndex(index).sentNanos(node.ports.now));
       node.persistAll();
     }
     return node.state().log().lastIndex();
@@ -99,7 +99,9 @@ class StoppedFollowerLogTest {
 
   @Test
   void the_commands_on_disk_are_limited_by_kept_log_bytes() {
-    SnapshotSettings keepsFifty = new SnapshotSettings(null, null, 1, 50 * COMMAND);
+    SnapshotSettings keepsFifty =
+        new SnapshotSettings(
+            /* everyEntries= */ null, /* every= */ null, /* kept= */ 1, 50 * COMMAND);
     node = recovered(RoleUnderTest.settings(16, ROOM).with(keepsFifty));
     node.deliver(new StateMachineFailed(1, new IOException("no room for another damaged store")));
     assertThat(offerThrough(300)).isBetween(50L, 90L);

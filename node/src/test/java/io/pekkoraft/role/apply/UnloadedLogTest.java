@@ -1,5 +1,9 @@
 package io.pekkoraft.role.apply;
 
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.appendRefused;
+import static io.pekkoraft.role.Messages.applied;
+import static io.pekkoraft.role.Messages.snapshotWanted;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.replication.ReplicationTest.accept;
@@ -19,8 +23,6 @@ import io.pekkoraft.message.NodeCommand.LogRead;
 import io.pekkoraft.message.NodeCommand.Proposals;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.role.OutcomeTest.Request;
 import io.pekkoraft.role.RoleUnderTest;
 import java.util.List;
@@ -74,7 +76,10 @@ class UnloadedLogTest {
 
   private void commit(int previous, int last) {
     node.from(
-        C, new AppendEntries(1, RoleUnderTest.slice(log, previous, last), last, node.ports.now, 0));
+        C,
+        appendEntries(1, RoleUnderTest.slice(log, previous, last))
+            .commitIndex(last)
+            .sentNanos(node.ports.now));
   }
 
   private void apply(int first, int last) {
@@ -103,7 +108,7 @@ class UnloadedLogTest {
   @Test
   void a_snapshot_is_postponed_while_another_member_needs_the_entries_of_the_log() {
     startWith(1);
-    node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 0));
+    node.from(B, snapshotWanted(1).index(1).snapshot(node.state().snapshot()));
     apply(2, 33);
     assertThat(node.ports.snapshotsAskedFor).isZero();
     apply(34, 34);
@@ -142,7 +147,11 @@ class UnloadedLogTest {
   private void stallCommits() {
     for (int i = 0; i < 3; i++) {
       node.elapse(900);
-      node.from(C, new AppendEntries(1, RoleUnderTest.slice(log, 1, 2), 1, node.ports.now, 0));
+      node.from(
+          C,
+          appendEntries(1, RoleUnderTest.slice(log, 1, 2))
+              .commitIndex(1)
+              .sentNanos(node.ports.now));
       node.persistAll().fire(Timeout.ELECTION);
     }
   }
@@ -152,7 +161,7 @@ class UnloadedLogTest {
     startWith(1);
     stallCommits();
     assertThat(node.ports.snapshotsHurry()).as("without a transfer in this group").isFalse();
-    node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 4));
+    node.from(B, snapshotWanted(1).index(1).snapshot(node.state().snapshot()).maxBytes(4));
     stallCommits();
     assertThat(node.ports.snapshotsHurry()).isTrue();
 
@@ -165,7 +174,9 @@ class UnloadedLogTest {
       assertThat(node.ports.snapshotsHurry()).as("in a group that is idle").isFalse();
     }
     node.elapse(1000);
-    node.from(C, new AppendEntries(1, RoleUnderTest.slice(log, 2, 3), 2, node.ports.now, 0));
+    node.from(
+        C,
+        appendEntries(1, RoleUnderTest.slice(log, 2, 3)).commitIndex(2).sentNanos(node.ports.now));
     node.fire(Timeout.ELECTION);
     assertThat(node.ports.snapshotsHurry()).as("for an entry that has only just arrived").isFalse();
   }
@@ -225,7 +236,7 @@ class UnloadedLogTest {
     startWith(5);
     node.win().persistAll();
     long probed = node.lastTo(B, AppendEntries.class).sentNanos();
-    node.from(B, new AppendReply(2, probed, false, 5, 1, 1));
+    node.from(B, appendRefused(2).sentNanos(probed).previousIndex(5).index(1).conflictTerm(1));
     read(2, 5);
     assertThat(node.lastTo(B, AppendEntries.class).slice().entries()).isEqualTo(entries(2, 5));
     assertThat(node.sentTo(B, FetchSnapshot.class)).isEmpty();
@@ -272,7 +283,7 @@ class UnloadedLogTest {
   }
 
   private static Applied withAnEffect(long index) {
-    return new Applied(index, 0, Long.MAX_VALUE, index, 1, new int[0]);
+    return applied(index).effectIndex(index).build();
   }
 
   private Request skip(int index) {

@@ -1,15 +1,15 @@
 package io.pekkoraft.role.context;
 
+import static io.pekkoraft.role.Messages.appendAccepted;
+import static io.pekkoraft.role.Messages.appendRefused;
+import static io.pekkoraft.role.Messages.header;
+import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
-import static io.pekkoraft.role.RoleUnderTest.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.VoteVerdict;
 import java.util.ArrayList;
@@ -18,14 +18,17 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the rule "updated on stable storage before responding" (Raft, Figure 2). */
 class OutboxTest {
-  private static final PeerMessage ACKNOWLEDGED_5 = new AppendReply(3, 0, true, 4, 5, 0);
-  private static final PeerMessage ACKNOWLEDGED_7 = new AppendReply(3, 0, true, 6, 7, 0);
-  private static final PeerMessage REFUSED = new AppendReply(3, 0, false, 9, 7, 1);
+  private static final PeerMessage ACKNOWLEDGED_5 =
+      appendAccepted(3).previousIndex(4).index(5).build();
+  private static final PeerMessage ACKNOWLEDGED_7 =
+      appendAccepted(3).previousIndex(6).index(7).build();
+  private static final PeerMessage REFUSED =
+      appendRefused(3).previousIndex(9).index(7).conflictTerm(1).build();
 
   private final Outbox outbox = new Outbox();
 
   private void send(PeerMessage message, long recorded, long durable) {
-    outbox.add(new Envelope(new Header(GROUP, A, 1, 1, B, 1, 1), message), recorded, durable);
+    outbox.add(new Envelope(header(A, B).fromLife(1).build(), message), recorded, durable);
   }
 
   private List<PeerMessage> flushed() {
@@ -36,7 +39,7 @@ class OutboxTest {
 
   @Test
   void only_messages_that_promise_durability_wait_for_earlier_writes() {
-    PeerMessage heartbeat = new HeartbeatReply(3, 0, 0, 0);
+    PeerMessage heartbeat = heartbeatReply(3).build();
     send(ACKNOWLEDGED_5, 2, 0);
     send(heartbeat, 2, 0);
     send(REFUSED, 2, 0);

@@ -1,5 +1,7 @@
 package io.pekkoraft.role.context;
 
+import static io.pekkoraft.role.Messages.header;
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.terms;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.Introduction;
 import io.pekkoraft.message.PeerMessage.OtherLife;
@@ -24,13 +25,13 @@ class PeerBootIdsTest {
   @Test
   void a_peers_current_boot_id_is_used_again_after_a_late_message_from_its_earlier_run() {
     node.restart(B, 200);
-    node.from(B, new Heartbeat(1, 0, 1, 0));
+    node.from(B, heartbeat(1).sentNanos(1));
     node.restart(B, 100); // a delayed message from an earlier, unknown run
-    node.from(B, new Heartbeat(1, 0, 0, 0));
+    node.from(B, heartbeat(1));
 
     node.restart(B, 200);
     node.forgetSent();
-    node.from(B, new Heartbeat(1, 0, 2, 0));
+    node.from(B, heartbeat(1).sentNanos(2));
 
     assertThat(node.sentOf(HeartbeatReply.class)).hasSize(1);
     assertThat(node.sentOf(HeartbeatReply.class).get(0).header().toLife()).isEqualTo(200);
@@ -38,7 +39,7 @@ class PeerBootIdsTest {
 
   private void hear(long bootId) {
     node.restart(B, bootId);
-    node.from(B, new Heartbeat(1, 0, 0, 0));
+    node.from(B, heartbeat(1));
   }
 
   @Test
@@ -64,7 +65,7 @@ class PeerBootIdsTest {
     Header header = node.headerFrom(B);
     node.deliver(
         new Envelope(
-            new Header(header.group(), B, 1, 100, header.to(), 1, 77), new Heartbeat(5, 0, 0, 0)));
+            header(B, header.to()).group(header.group()).toLife(77).build(), heartbeat(5).build()));
 
     assertThat(node.state().term()).isEqualTo(1);
     assertThat(node.sentOf(OtherLife.class)).hasSize(1);
@@ -75,7 +76,12 @@ class PeerBootIdsTest {
     Header header = node.headerFrom(B);
     node.deliver(
         new Envelope(
-            new Header(header.group(), B, 9, 300, header.to(), 1, 77),
+            header(B, header.to())
+                .group(header.group())
+                .fromIncarnation(9)
+                .fromLife(300)
+                .toLife(77)
+                .build(),
             new Introduction(5, new LogPosition(5, 9))));
 
     assertThat(node.sentOf(OtherLife.class))
@@ -87,11 +93,17 @@ class PeerBootIdsTest {
   @Test
   void a_message_from_another_incarnation_does_not_change_the_known_boot_id() {
     node.restart(B, 200);
-    node.from(B, new Heartbeat(1, 0, 1, 0));
+    node.from(B, heartbeat(1).sentNanos(1));
     Header header = node.headerFrom(B);
     node.deliver(
         new Envelope(
-            new Header(header.group(), B, 9, 300, header.to(), 1, 77), new Heartbeat(1, 0, 0, 0)));
+            header(B, header.to())
+                .group(header.group())
+                .fromIncarnation(9)
+                .fromLife(300)
+                .toLife(77)
+                .build(),
+            heartbeat(1).build()));
 
     assertThat(node.runtime.bootIdOf(B)).isEqualTo(200);
   }

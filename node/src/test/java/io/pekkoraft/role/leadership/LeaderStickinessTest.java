@@ -1,5 +1,6 @@
 package io.pekkoraft.role.leadership;
 
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
@@ -10,7 +11,6 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
@@ -41,7 +41,7 @@ class LeaderStickinessTest {
   }
 
   private static void hear(RoleUnderTest node, long electionTimeoutNanos) {
-    node.from(B, new Heartbeat(5, 0, node.ports.now, 0, electionTimeoutNanos));
+    node.from(B, heartbeat(5).sentNanos(node.ports.now).electionTimeoutNanos(electionTimeoutNanos));
   }
 
   private static long promised(RoleUnderTest node) {
@@ -49,7 +49,7 @@ class LeaderStickinessTest {
   }
 
   private static boolean votesFor(RoleUnderTest node) {
-    node.from(C, new PreVoteRequest(6, 1, LogPosition.ZERO));
+    node.from(C, new PreVoteRequest(6, /* round= */ 1, LogPosition.ZERO));
     return node.lastTo(C, PreVoteReply.class).verdict().granted();
   }
 
@@ -104,12 +104,12 @@ class LeaderStickinessTest {
     RoleUnderTest node = restarted(LONG);
     node.elapse(3_000);
     hear(node, LONG);
-    node.from(C, new Heartbeat(6, 0, 1, 0, SHORT));
+    node.from(C, heartbeat(6).sentNanos(1).electionTimeoutNanos(SHORT));
     node.elapse(2_999);
-    node.from(C, new PreVoteRequest(7, 1, LogPosition.ZERO));
+    node.from(C, new PreVoteRequest(7, /* round= */ 1, LogPosition.ZERO));
     assertThat(node.lastTo(C, PreVoteReply.class).verdict().granted()).isFalse();
     node.elapse(1);
-    node.from(C, new PreVoteRequest(7, 2, LogPosition.ZERO));
+    node.from(C, new PreVoteRequest(7, /* round= */ 2, LogPosition.ZERO));
     assertThat(node.lastTo(C, PreVoteReply.class).verdict().granted()).isTrue();
   }
 
@@ -132,8 +132,8 @@ class LeaderStickinessTest {
   private static RoleUnderTest takenOver() {
     RoleUnderTest node = restarted(LONG);
     node.elapse(3_000);
-    node.from(B, new Heartbeat(5, 0, node.ports.now, 9, LONG));
-    node.from(B, new TimeoutNow(5, 9, LogPosition.ZERO, LONG));
+    node.from(B, heartbeat(5).sentNanos(node.ports.now).transferId(9).electionTimeoutNanos(LONG));
+    node.from(B, new TimeoutNow(5, /* transferId= */ 9, LogPosition.ZERO, LONG));
     assertThat(node.role()).isInstanceOf(Candidate.class);
     node.persistAll();
     node.from(C, new VoteReply(6, VoteVerdict.GRANT));

@@ -1,7 +1,10 @@
 package io.pekkoraft.role.leadership;
 
+import static io.pekkoraft.message.PeerMessage.NO_TRANSFER;
 import static io.pekkoraft.role.LeadershipTest.leadership;
 import static io.pekkoraft.role.LeadershipTest.leading;
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.OutcomeTest.propose;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
@@ -23,7 +26,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Forwarded;
@@ -222,7 +224,7 @@ public class LeadershipTransferTest {
   @Test
   void a_follower_refuses_a_transfer_and_names_the_leader() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
-    node.from(B, new Heartbeat(5, 0, 0, 0));
+    node.from(B, heartbeat(5));
     assertThat(transfer(node, C, 500)).containsExactly(new TransferOutcome.NotLeader(B));
   }
 
@@ -232,7 +234,7 @@ public class LeadershipTransferTest {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1, 5));
     node.greeted();
     node.elapse(1_000);
-    node.from(B, new Heartbeat(5, 0, 10, ID));
+    node.from(B, heartbeat(5).sentNanos(10).transferId(ID));
     return node;
   }
 
@@ -261,9 +263,9 @@ public class LeadershipTransferTest {
     node.from(B, new TimeoutNow(5, ID, new LogPosition(5, 3))); // the target lacks an entry
     node.from(C, new TimeoutNow(5, ID, LAST)); // not from the leader
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
-    node.from(B, new Heartbeat(5, 0, 20, 0));
+    node.from(B, heartbeat(5).sentNanos(20));
     node.from(B, new TimeoutNow(5, ID, LAST)); // the transfer was aborted
-    node.from(B, new TimeoutNow(5, 0, LAST));
+    node.from(B, new TimeoutNow(5, /* transferId= */ 0, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
     assertThat(node.state().term()).isEqualTo(5);
   }
@@ -271,11 +273,15 @@ public class LeadershipTransferTest {
   @Test
   void a_message_from_before_the_abort_does_not_bring_the_transfer_back() {
     RoleUnderTest node = target();
-    node.from(B, new Heartbeat(5, 0, 20, 0));
-    node.from(B, new AppendEntries(5, slice(terms(1, 5), 2, 2), 0, 15, ID));
+    node.from(B, heartbeat(5).sentNanos(20));
+    node.from(B, appendEntries(5, slice(terms(1, 5), 2, 2)).sentNanos(15).transferId(ID));
     node.from(B, new TimeoutNow(5, ID, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
-    node.from(B, new Heartbeat(5, 0, 20, ID)); // sent at the same time as the abort's heartbeat
+    node.from(
+        B,
+        heartbeat(5)
+            .sentNanos(20)
+            .transferId(ID)); // sent at the same time as the abort's heartbeat
     node.from(B, new TimeoutNow(5, ID, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
   }
@@ -284,7 +290,7 @@ public class LeadershipTransferTest {
   void a_target_that_has_just_restarted_ignores_timeout_now() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1, 5));
     node.elapse(999);
-    node.from(B, new Heartbeat(5, 0, 10, ID));
+    node.from(B, heartbeat(5).sentNanos(10).transferId(ID));
     node.from(B, new TimeoutNow(5, ID, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
   }
@@ -303,7 +309,7 @@ public class LeadershipTransferTest {
     PreVoteRequest asked = node.lastTo(C, PreVoteRequest.class);
     node.forgetSent();
     node.from(C, new PreVoteReply(7, asked.round(), VoteVerdict.GRANT));
-    assertThat(node.lastTo(C, VoteRequest.class)).isEqualTo(new VoteRequest(7, LAST, 0));
+    assertThat(node.lastTo(C, VoteRequest.class)).isEqualTo(new VoteRequest(7, LAST, NO_TRANSFER));
   }
 
   // --- the voters
@@ -316,12 +322,13 @@ public class LeadershipTransferTest {
 
   @Test
   void a_voter_lifts_leader_stickiness_only_for_the_current_transfer() {
-    assertThat(vote(target(), new VoteRequest(6, LAST, 0))).isEqualTo(VoteVerdict.HOLD_OFF);
+    assertThat(vote(target(), new VoteRequest(6, LAST, NO_TRANSFER)))
+        .isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(vote(target(), new VoteRequest(6, LAST, ID + 1))).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(vote(target(), new VoteRequest(7, LAST, ID))).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(vote(target(), new VoteRequest(6, LAST, ID))).isEqualTo(VoteVerdict.GRANT);
     RoleUnderTest aborted = target();
-    aborted.from(B, new Heartbeat(5, 0, 20, 0));
+    aborted.from(B, heartbeat(5).sentNanos(20));
     assertThat(vote(aborted, new VoteRequest(6, LAST, ID))).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(aborted.state().term()).isEqualTo(5);
   }
@@ -329,7 +336,7 @@ public class LeadershipTransferTest {
   @Test
   void a_pre_vote_is_refused_by_stickiness_during_a_transfer_too() {
     RoleUnderTest node = target();
-    node.from(C, new PreVoteRequest(6, 1, LAST));
+    node.from(C, new PreVoteRequest(6, /* round= */ 1, LAST));
     assertThat(node.lastTo(C, PreVoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
   }
 
@@ -374,7 +381,7 @@ public class LeadershipTransferTest {
     leader.persistAll();
     leader.forgetSent();
     LogEntry[] log = leader.log().toArray(LogEntry[]::new);
-    leader.from(B, new AppendEntries(3, slice(log, 2, 2), 0, 1, 0));
+    leader.from(B, appendEntries(3, slice(log, 2, 2)).sentNanos(1));
     assertThat(outcomes).containsExactly(new TransferOutcome.Transferred(B, 3));
     List<Forwarded> forwarded = leader.lastTo(B, ForwardProposal.class).requests();
     assertThat(forwarded).extracting(f -> f.command().length()).containsExactly(8, 9);
@@ -404,7 +411,7 @@ public class LeadershipTransferTest {
     vote(node, new VoteRequest(6, LAST, ID));
     OutcomeTest.Request request = propose(node, 8);
     assertThat(request.outcomes).isEmpty();
-    node.from(C, new Heartbeat(6, 0, 1, 0));
+    node.from(C, heartbeat(6).sentNanos(1));
     assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(1);
     node.from(C, new VoteRequest(6, LAST, ID)); // a duplicate, after the leader is known
     propose(node, 8);

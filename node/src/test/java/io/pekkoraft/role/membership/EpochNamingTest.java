@@ -1,5 +1,6 @@
 package io.pekkoraft.role.membership;
 
+import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.RoleUnderTest.GROUP;
@@ -11,8 +12,7 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
-import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.role.Messages;
 import io.pekkoraft.role.RoleUnderTest;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,13 +39,20 @@ class EpochNamingTest {
     leader.restart(member, 100 + features);
     leader.from(
         member,
-        new HeartbeatReply(leader.state().term(), leader.ports.now, 1, 1, 0, 1, 0, 0, 0, 1, 0, 0));
+        heartbeatReply(leader.state().term())
+            .sentNanos(leader.ports.now)
+            .matchIndex(1)
+            .lastIndex(1)
+            .appliedIndex(1));
   }
 
   private void applied(long epoch, boolean withEffect) {
     leader.deliver(
-        new NodeCommand.Applied(
-            1, 0, Long.MAX_VALUE, withEffect ? 1 : 0, 1, new int[0], 0, 0, epoch, withEffect));
+        Messages.applied(1)
+            .effectIndex(withEffect ? 1 : 0)
+            .epoch(epoch)
+            .needsEpoch(withEffect)
+            .build());
     leader.beat(2);
   }
 

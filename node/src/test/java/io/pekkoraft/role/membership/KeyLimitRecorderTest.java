@@ -1,5 +1,6 @@
 package io.pekkoraft.role.membership;
 
+import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.replication.ReplicationTest.accept;
@@ -12,7 +13,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.role.RoleUnderTest;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,11 @@ class KeyLimitRecorderTest {
     leader.restart(member, 100);
     leader.from(
         member,
-        new HeartbeatReply(leader.state().term(), leader.ports.now, 1, 1, 0, 1, 0, 0, 0, 1, 0, 0));
+        heartbeatReply(leader.state().term())
+            .sentNanos(leader.ports.now)
+            .matchIndex(1)
+            .lastIndex(1)
+            .appliedIndex(1));
   }
 
   private List<SessionRequest> appendedAt(KeyRoom room) {

@@ -1,5 +1,9 @@
 package io.pekkoraft.role.read;
 
+import static io.pekkoraft.role.Messages.appendAccepted;
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.heartbeat;
+import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
@@ -15,7 +19,6 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.OtherLife;
@@ -55,7 +58,12 @@ class ReadsTest {
 
   private static void answer(RoleUnderTest leader, NodeId peer, Heartbeat heartbeat) {
     long last = leader.state().log().lastIndex();
-    leader.from(peer, new HeartbeatReply(leader.state().term(), heartbeat.sentNanos(), last, last));
+    leader.from(
+        peer,
+        heartbeatReply(leader.state().term())
+            .sentNanos(heartbeat.sentNanos())
+            .matchIndex(last)
+            .lastIndex(last));
   }
 
   /** Returns a leader whose no-op entry is committed and was passed to the state machine. */
@@ -63,7 +71,11 @@ class ReadsTest {
     RoleUnderTest leader = RoleUnderTest.leader(1, terms(1, 1));
     AppendEntries append = leader.lastTo(B, AppendEntries.class);
     leader.from(
-        B, new AppendReply(2, append.sentNanos(), true, append.slice().previous().index(), 3, 0));
+        B,
+        appendAccepted(2)
+            .sentNanos(append.sentNanos())
+            .previousIndex(append.slice().previous().index())
+            .index(3));
     assertThat(leader.state().commitIndex()).isEqualTo(3);
     leader.forgetSent();
     return leader;
@@ -159,13 +171,13 @@ class ReadsTest {
     int appends = leader.sentTo(B, AppendEntries.class).size();
     Request read = read(leader);
     Heartbeat asked = leader.lastTo(B, Heartbeat.class);
-    leader.from(B, new HeartbeatReply(2, asked.sentNanos(), 3, 3));
+    leader.from(B, heartbeatReply(2).sentNanos(asked.sentNanos()).matchIndex(3).lastIndex(3));
     assertThat(leader.ports.queried).containsExactly(read);
     assertThat(leader.sentTo(B, AppendEntries.class)).hasSize(appends);
 
     leader.beat(1);
     Heartbeat beat = leader.lastTo(B, Heartbeat.class);
-    leader.from(B, new HeartbeatReply(2, beat.sentNanos(), 3, 3));
+    leader.from(B, heartbeatReply(2).sentNanos(beat.sentNanos()).matchIndex(3).lastIndex(3));
     assertThat(leader.sentTo(B, AppendEntries.class)).hasSizeGreaterThan(appends);
     assertThat(command.outcomes).isEmpty();
   }
@@ -174,7 +186,7 @@ class ReadsTest {
   void a_deposed_leader_refuses_its_pending_reads() {
     RoleUnderTest leader = leader();
     Request read = read(leader);
-    leader.from(B, new Heartbeat(3, 0, 0, 0));
+    leader.from(B, heartbeat(3));
     assertThat(read.outcomes)
         .containsExactly(new Outcome.NoLeader("this node stopped leading in term 2"));
     assertThat(leader.ports.queried).isEmpty();
@@ -208,7 +220,7 @@ class ReadsTest {
 
     Request command = OutcomeTest.propose(leader, 1);
     leader.persistAll();
-    answer(leader, C, new Heartbeat(2, 0, leader.ports.now, 0));
+    answer(leader, C, heartbeat(2).sentNanos(leader.ports.now).build());
     assertThat(leader.ports.appliedRequests).contains(command);
     assertThat(leader.ports.queried).containsExactly(known, ahead);
   }
@@ -237,7 +249,7 @@ class ReadsTest {
   /** Returns an up-to-date follower of b in term 2. */
   private static RoleUnderTest follower() {
     RoleUnderTest node = RoleUnderTest.follower(2, terms(1, 1, 2));
-    node.from(B, new AppendEntries(2, slice(terms(1, 1, 2), 3, 3), 2, 1, 0));
+    node.from(B, appendEntries(2, slice(terms(1, 1, 2), 3, 3)).commitIndex(2).sentNanos(1));
     assertThat(node.state().commitIndex()).isEqualTo(2);
     node.forgetSent();
     return node;
@@ -255,12 +267,12 @@ class ReadsTest {
     Request third = read(node);
     assertThat(node.sentTo(B, ReadIndexRequest.class)).hasSize(1);
 
-    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), 3));
+    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), /* index= */ 3));
     assertThat(node.state().commitIndex()).isEqualTo(3);
     assertThat(node.ports.queried).containsExactly(first);
 
     assertThat(node.sentTo(B, ReadIndexRequest.class)).hasSize(2);
-    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), 3));
+    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), /* index= */ 3));
     assertThat(node.ports.queried).containsExactly(first, second, third);
   }
 
@@ -268,11 +280,11 @@ class ReadsTest {
   void a_lagging_follower_waits_until_it_has_reached_the_read_index() {
     RoleUnderTest node = follower();
     Request read = read(node);
-    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), 4));
+    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), /* index= */ 4));
     assertThat(node.ports.queried).isEmpty();
 
     LogEntry[] log = terms(1, 1, 2, 2);
-    node.from(B, new AppendEntries(2, slice(log, 3, 4), 4, 2, 0));
+    node.from(B, appendEntries(2, slice(log, 3, 4)).commitIndex(4).sentNanos(2));
     assertThat(node.ports.queried).containsExactly(read);
   }
 
@@ -282,8 +294,8 @@ class ReadsTest {
     Request first = read(node);
     long round = lastRequest(node).round();
     Request second = read(node);
-    node.from(B, new ReadIndexReply(2, round, 2));
-    node.from(B, new ReadIndexReply(2, round, 2)); // a duplicate
+    node.from(B, new ReadIndexReply(2, round, /* index= */ 2));
+    node.from(B, new ReadIndexReply(2, round, /* index= */ 2)); // a duplicate
     assertThat(node.ports.queried).containsExactly(first);
     assertThat(second.outcomes).isEmpty();
   }
@@ -294,11 +306,11 @@ class ReadsTest {
     Request read = read(node);
     long round = lastRequest(node).round();
     node.forgetSent();
-    node.from(B, new Heartbeat(2, 2, 2, 0));
+    node.from(B, heartbeat(2).commitIndex(2).sentNanos(2));
     assertThat(node.sentTo(B, ReadIndexRequest.class)).isEmpty();
 
     node.elapse(200);
-    node.from(B, new Heartbeat(2, 2, 3, 0));
+    node.from(B, heartbeat(2).commitIndex(2).sentNanos(3));
     assertThat(lastRequest(node).round()).isEqualTo(round);
     assertThat(read.outcomes).isEmpty();
   }
@@ -308,14 +320,14 @@ class ReadsTest {
     RoleUnderTest node = follower();
     Request read = read(node);
     long before = lastRequest(node).round();
-    node.from(C, new Heartbeat(3, 0, 1, 0));
+    node.from(C, heartbeat(3).sentNanos(1));
     ReadIndexRequest again = node.lastTo(C, ReadIndexRequest.class);
     assertThat(again.term()).isEqualTo(3);
     assertThat(again.round()).isGreaterThan(before);
 
-    node.from(B, new ReadIndexReply(2, before, 2));
+    node.from(B, new ReadIndexReply(2, before, /* index= */ 2));
     assertThat(node.ports.queried).isEmpty();
-    node.from(C, new ReadIndexReply(3, again.round(), 2));
+    node.from(C, new ReadIndexReply(3, again.round(), /* index= */ 2));
     assertThat(node.ports.queried).containsExactly(read);
   }
 
@@ -331,12 +343,13 @@ class ReadsTest {
   @Test
   void a_follower_refuses_a_read_index_request_and_the_senders_reads_fail() {
     RoleUnderTest asked = follower();
-    asked.from(C, new ReadIndexRequest(2, 7, false));
-    assertThat(asked.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 0));
+    asked.from(C, new ReadIndexRequest(2, /* round= */ 7, /* byLease= */ false));
+    assertThat(asked.lastTo(C, ReadIndexReply.class))
+        .isEqualTo(new ReadIndexReply(2, /* round= */ 7, /* index= */ 0));
 
     RoleUnderTest asks = follower();
     Request read = read(asks);
-    asks.from(B, new ReadIndexReply(2, lastRequest(asks).round(), 0));
+    asks.from(B, new ReadIndexReply(2, lastRequest(asks).round(), /* index= */ 0));
     assertThat(read.outcomes)
         .containsExactly(
             new Outcome.NoLeader("b is no longer the leader, or cannot reach a majority"));
@@ -345,16 +358,17 @@ class ReadsTest {
   @Test
   void a_leader_answers_a_read_index_request_once_a_majority_confirms_its_leadership() {
     RoleUnderTest leader = leader();
-    leader.from(C, new ReadIndexRequest(2, 7, false));
+    leader.from(C, new ReadIndexRequest(2, /* round= */ 7, /* byLease= */ false));
     assertThat(leader.sentTo(C, ReadIndexReply.class)).isEmpty();
     answer(leader, B);
-    assertThat(leader.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 3));
+    assertThat(leader.lastTo(C, ReadIndexReply.class))
+        .isEqualTo(new ReadIndexReply(2, /* round= */ 7, /* index= */ 3));
   }
 
   @Test
   void a_restarted_member_gets_no_reply_to_a_request_from_its_previous_run() {
     RoleUnderTest leader = leader();
-    leader.from(C, new ReadIndexRequest(2, 7, false));
+    leader.from(C, new ReadIndexRequest(2, /* round= */ 7, /* byLease= */ false));
     leader.restart(C, 101);
     leader.from(C, new OtherLife(2));
     answer(leader, B);
@@ -408,8 +422,9 @@ class ReadsTest {
     Request read = read(leader, ReadConsistency.lease());
     assertThat(leader.ports.queried).containsExactly(read);
 
-    leader.from(C, new ReadIndexRequest(2, 7, true));
-    assertThat(leader.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 3));
+    leader.from(C, new ReadIndexRequest(2, /* round= */ 7, /* byLease= */ true));
+    assertThat(leader.lastTo(C, ReadIndexReply.class))
+        .isEqualTo(new ReadIndexReply(2, /* round= */ 7, /* index= */ 3));
     assertThat(leader.sentOf(Heartbeat.class)).isEmpty();
   }
 
@@ -445,7 +460,8 @@ class ReadsTest {
     RoleUnderTest node = follower();
     long echo = node.ports.now;
     node.elapse(40);
-    node.from(B, new Heartbeat(2, 3, 2, 0, 0, echo - 50 * RoleUnderTest.MILLI));
+    node.from(
+        B, heartbeat(2).commitIndex(3).sentNanos(2).provenNanos(echo - 50 * RoleUnderTest.MILLI));
     node.elapse(10); // the proof is 100 ms old, or 122 ms with the maximum clock drift
 
     Request served = read(node, atMost(123));
@@ -459,7 +475,7 @@ class ReadsTest {
   @Test
   void without_a_leader_a_bounded_read_is_served_only_if_the_state_is_fresh_enough() {
     RoleUnderTest node = follower();
-    node.from(B, new Heartbeat(2, 3, 2, 0, 0, node.ports.now - 1));
+    node.from(B, heartbeat(2).commitIndex(3).sentNanos(2).provenNanos(node.ports.now - 1));
     node.elapse(5_000);
     node.fire(NodeCommand.Timeout.ELECTION);
     Request served = read(node, atMost(10_000));
@@ -471,12 +487,12 @@ class ReadsTest {
   @Test
   void a_freshness_proof_counts_only_once_the_follower_has_reached_its_index() {
     RoleUnderTest node = follower();
-    node.from(B, new Heartbeat(2, 4, 2, 0, 0, node.ports.now - 1));
+    node.from(B, heartbeat(2).commitIndex(4).sentNanos(2).provenNanos(node.ports.now - 1));
     Request read = read(node, atMost(1_000));
     assertThat(node.ports.queried).isEmpty();
     assertThat(read.outcomes).isEmpty();
 
-    node.from(B, new AppendEntries(2, slice(terms(1, 1, 2, 2), 3, 4), 4, 3, 0));
+    node.from(B, appendEntries(2, slice(terms(1, 1, 2, 2), 3, 4)).commitIndex(4).sentNanos(3));
     Request next = read(node, atMost(1_000));
     assertThat(node.ports.queried).containsExactly(next);
   }
@@ -498,7 +514,8 @@ class ReadsTest {
     Heartbeat none = beatTo(leader, C);
     assertThat(none.provenNanos()).isEqualTo(Heartbeat.NOTHING_PROVEN);
 
-    leader.from(C, new HeartbeatReply(2, none.sentNanos(), 3, 3, 0, 0, 0, 0, 77, 1, 0, 0));
+    leader.from(
+        C, heartbeatReply(2).sentNanos(none.sentNanos()).matchIndex(3).lastIndex(3).ownNanos(77));
     Heartbeat next = beatTo(leader, C);
     assertThat(next.provenNanos()).isEqualTo(77 - 100 * RoleUnderTest.MILLI);
 

@@ -1,9 +1,12 @@
 package io.pekkoraft.role.replication;
 
+import static io.pekkoraft.role.Messages.appendAccepted;
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.header;
+import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
-import static io.pekkoraft.role.RoleUnderTest.GROUP;
 import static io.pekkoraft.role.RoleUnderTest.SETTINGS;
 import static io.pekkoraft.role.RoleUnderTest.configuration;
 import static io.pekkoraft.role.RoleUnderTest.slice;
@@ -23,10 +26,8 @@ import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.LivesHeard;
 import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
@@ -57,7 +58,7 @@ class FlushNoticesTest {
     RoleUnderTest.recovered(leader, TERM - 1).win().persistAll();
     for (NodeId peer : List.of(B, C)) {
       long sentNanos = leader.lastTo(peer, AppendEntries.class).sentNanos();
-      leader.from(peer, new AppendReply(TERM, sentNanos, true, 0, 1, 0));
+      leader.from(peer, appendAccepted(TERM).sentNanos(sentNanos).index(1));
     }
     return leader;
   }
@@ -140,13 +141,13 @@ class FlushNoticesTest {
   private void readWhileNoticeIsOpen() {
     forward(leader, B);
     leader.persistAll();
-    leader.from(C, new ReadIndexRequest(TERM, 1, false));
+    leader.from(C, new ReadIndexRequest(TERM, /* round= */ 1, /* byLease= */ false));
     answerHeartbeat(C, 1);
   }
 
   private void answerHeartbeat(NodeId peer, long onDisk) {
     long sentNanos = leader.lastTo(peer, Heartbeat.class).sentNanos();
-    leader.from(peer, new HeartbeatReply(TERM, sentNanos, onDisk, 2));
+    leader.from(peer, heartbeatReply(TERM).sentNanos(sentNanos).matchIndex(onDisk).lastIndex(2));
   }
 
   private List<Long> readIndexes() {
@@ -176,7 +177,7 @@ class FlushNoticesTest {
     leader.beat(1);
     long earlierNanos = leader.lastTo(B, Heartbeat.class).sentNanos();
     readWhileNoticeIsOpen();
-    leader.from(B, new HeartbeatReply(TERM, earlierNanos, 1, 1));
+    leader.from(B, heartbeatReply(TERM).sentNanos(earlierNanos).matchIndex(1).lastIndex(1));
 
     assertThat(readIndexes()).isEmpty();
   }
@@ -214,7 +215,7 @@ class FlushNoticesTest {
   /** Returns a follower of B that is writing entries with these terms to its disk. */
   private static RoleUnderTest follower(long... terms) {
     RoleUnderTest follower = RoleUnderTest.follower(TERM);
-    follower.from(B, new AppendEntries(TERM, slice(terms(terms), 0, terms.length), 0, 0, 0));
+    follower.from(B, appendEntries(TERM, slice(terms(terms), 0, terms.length)));
     return follower;
   }
 
@@ -242,7 +243,7 @@ class FlushNoticesTest {
   void a_notice_does_not_count_in_a_later_term() {
     RoleUnderTest follower = follower();
     follower.from(B, new FlushNotice(TERM, 1));
-    follower.from(C, new AppendEntries(TERM + 1, slice(terms(TERM + 1), 0, 1), 0, 0, 0));
+    follower.from(C, appendEntries(TERM + 1, slice(terms(TERM + 1), 0, 1)));
 
     assertThat(follower.persistAll().state().commitIndex()).isZero();
   }
@@ -250,7 +251,7 @@ class FlushNoticesTest {
   @Test
   void a_notice_must_name_the_boot_id_of_its_receiver() {
     RoleUnderTest follower = follower(TERM).persistAll();
-    Header toAnyProcess = new Header(GROUP, B, 1, 100, A, 1, Header.UNKNOWN_LIFE);
+    Header toAnyProcess = header(B, A).toLife(Header.UNKNOWN_LIFE).build();
     follower.deliver(new Envelope(toAnyProcess, new FlushNotice(TERM, 1)));
 
     assertThat(follower.state().commitIndex()).isZero();

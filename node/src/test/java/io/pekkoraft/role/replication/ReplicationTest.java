@@ -1,5 +1,11 @@
 package io.pekkoraft.role.replication;
 
+import static io.pekkoraft.message.PeerMessage.NO_TRANSFER;
+import static io.pekkoraft.role.Messages.appendAccepted;
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.appendRefused;
+import static io.pekkoraft.role.Messages.applied;
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
@@ -13,17 +19,16 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.Messages;
 import io.pekkoraft.role.OutcomeTest;
 import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.api.Test;
@@ -40,15 +45,14 @@ public class ReplicationTest {
   void a_heartbeat_reply_reports_a_match_only_once_the_term_is_durable() {
     LogEntry[] log = terms(1, 1, 1);
     RoleUnderTest node = RoleUnderTest.follower(1, log);
-    node.from(
-        B, new AppendEntries(2, slice(log, 3, 3), 0, 0, 0)); // matches, but term 2 is not on disk
-    node.from(B, new Heartbeat(2, 0, 1, 0));
+    node.from(B, appendEntries(2, slice(log, 3, 3))); // matches, but term 2 is not on disk
+    node.from(B, heartbeat(2).sentNanos(1));
     // After a crash now, the node would restart in term 1, and the leader of term 1 could still
     // replace these entries.
     assertThat(node.lastTo(B, HeartbeatReply.class).matchIndex()).isZero();
 
     node.persistAll();
-    node.from(B, new Heartbeat(2, 0, 2, 0));
+    node.from(B, heartbeat(2).sentNanos(2));
     assertThat(node.lastTo(B, HeartbeatReply.class).matchIndex()).isEqualTo(3);
   }
 
@@ -57,7 +61,7 @@ public class ReplicationTest {
     LogEntry[] log = terms(1, 1, 2);
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(log, 0, 2).entries().toArray(LogEntry[]::new));
-    node.from(B, new AppendEntries(2, slice(log, 2, 3), 0, 0, 0));
+    node.from(B, appendEntries(2, slice(log, 2, 3)));
     assertThat(node.sentTo(B, AppendReply.class)).isEmpty();
 
     node.persist();
@@ -72,8 +76,8 @@ public class ReplicationTest {
     LogEntry[] other = terms(1, 1, 3);
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(old, 0, 1).entries().toArray(LogEntry[]::new));
-    node.from(B, new AppendEntries(2, slice(old, 1, 4), 0, 0, 0));
-    node.from(C, new AppendEntries(3, slice(other, 2, 3), 0, 0, 0));
+    node.from(B, appendEntries(2, slice(old, 1, 4)));
+    node.from(C, appendEntries(3, slice(other, 2, 3)));
     node.persist();
     assertThat(node.runtime.durableIndex()).isEqualTo(2);
     assertThat(node.sentOf(AppendReply.class)).isEmpty(); // the reply for term 2 was dropped
@@ -88,18 +92,18 @@ public class ReplicationTest {
     LogEntry[] mine = terms(1, 2, 2, 2);
     LogEntry[] leaders = terms(1, 3, 3, 3);
     RoleUnderTest node = RoleUnderTest.follower(2, mine);
-    node.from(B, new AppendEntries(3, slice(leaders, 1, 1), 4, 0, 0)); // empty append, commit 4
+    node.from(B, appendEntries(3, slice(leaders, 1, 1)).commitIndex(4)); // empty append, commit 4
     assertThat(node.state().commitIndex()).isEqualTo(1);
-    node.from(B, new Heartbeat(3, 4, 0, 0));
+    node.from(B, heartbeat(3).commitIndex(4));
     assertThat(node.state().commitIndex()).isEqualTo(1);
   }
 
   @Test
   void an_unverified_tail_is_not_reported_as_matching() {
     RoleUnderTest node = RoleUnderTest.follower(2, terms(1, 1, 2, 2, 2));
-    node.from(B, new AppendEntries(3, slice(terms(1, 1, 3, 3), 1, 2), 0, 0, 0));
+    node.from(B, appendEntries(3, slice(terms(1, 1, 3, 3), 1, 2)));
     node.persistAll();
-    node.from(B, new Heartbeat(3, 0, 1, 0));
+    node.from(B, heartbeat(3).sentNanos(1));
 
     HeartbeatReply reply = node.lastTo(B, HeartbeatReply.class);
     assertThat(reply.matchIndex()).isEqualTo(2);
@@ -110,7 +114,7 @@ public class ReplicationTest {
   void a_shorter_older_append_does_not_cut_a_matching_log() {
     LogEntry[] log = terms(1, 1, 1, 1);
     RoleUnderTest node = RoleUnderTest.follower(1, log);
-    node.from(B, new AppendEntries(1, slice(log, 0, 2), 0, 0, 0));
+    node.from(B, appendEntries(1, slice(log, 0, 2)));
     assertThat(node.log()).containsExactly(log);
     assertThat(node.lastTo(B, AppendReply.class).index()).isEqualTo(2);
   }
@@ -129,10 +133,15 @@ public class ReplicationTest {
     // Follower b rejects the probe at index 6. Its log matches up to 3, and conflicts from 4 to 9.
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
     leader.from(
-        B, new AppendReply(2, probe.sentNanos(), false, probe.slice().previous().index(), 1, 1));
+        B,
+        appendRefused(2)
+            .sentNanos(probe.sentNanos())
+            .previousIndex(probe.slice().previous().index())
+            .index(1)
+            .conflictTerm(1));
     probe = leader.lastTo(B, AppendEntries.class);
     assertThat(probe.slice().lastIndex()).isEqualTo(3);
-    leader.from(B, new AppendReply(2, probe.sentNanos(), true, 1, 3, 0));
+    leader.from(B, appendAccepted(2).sentNanos(probe.sentNanos()).previousIndex(1).index(3));
     // the appends of 4 to 7 are lost
     leader.elapse(100);
     leader.fire(Timeout.HEARTBEAT);
@@ -170,10 +179,10 @@ public class ReplicationTest {
   void a_leader_commits_the_entries_that_are_already_included_in_the_state_machines_store() {
     RoleUnderTest leader = RoleUnderTest.leader(2, terms(1, 1, 1));
     long held = leader.state().log().hashAt(2);
-    leader.deliver(new NodeCommand.Applied(0, 0, Long.MAX_VALUE, 0, 1, new int[0], 2, held + 1));
+    leader.deliver(applied(0).heldIndex(2).heldHash(held + 1).build());
     assertThat(leader.state().commitIndex()).isZero(); // the store belongs to a different log
 
-    leader.deliver(new NodeCommand.Applied(0, 0, Long.MAX_VALUE, 0, 1, new int[0], 2, held));
+    leader.deliver(applied(0).heldIndex(2).heldHash(held).build());
     assertThat(leader.state().commitIndex()).isEqualTo(2);
   }
 
@@ -219,7 +228,8 @@ public class ReplicationTest {
     leader.from(B, heartbeatReply(2, leader.ports.now, 0, 0));
     long probed = leader.lastTo(B, AppendEntries.class).sentNanos();
     for (int i = 0; i < 10; i++) {
-      leader.from(B, new AppendReply(2, probed, false, last, 1, 1));
+      leader.from(
+          B, appendRefused(2).sentNanos(probed).previousIndex(last).index(1).conflictTerm(1));
     }
 
     assertThat(leader.sentTo(B, AppendEntries.class)).hasSizeLessThan(3);
@@ -247,7 +257,7 @@ public class ReplicationTest {
     RoleUnderTest leader = caughtUp();
     leader.restart(B, 999);
     leader.forgetSent();
-    leader.from(B, new VoteRequest(9, leader.state().log().last(), 0));
+    leader.from(B, new VoteRequest(9, leader.state().log().last(), NO_TRANSFER));
 
     assertThat(leader.lastTo(B, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(leader.sentTo(B, AppendEntries.class)).hasSize(1);
@@ -271,14 +281,19 @@ public class ReplicationTest {
         RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c"), 1)
             .win();
     accept(leader, B);
-    leader.from(C, new Heartbeat(9, 0, 0, 0));
+    leader.from(C, heartbeat(9));
     leader.persistAll();
 
     assertThat(leader.state().commitIndex()).isZero();
   }
 
   public static HeartbeatReply heartbeatReply(long term, long sentNanos, long match, long known) {
-    return new HeartbeatReply(term, sentNanos, match, known, STICKY_NANOS, 0, 0, 0, 0, 1, 0, 0);
+    return Messages.heartbeatReply(term)
+        .sentNanos(sentNanos)
+        .matchIndex(match)
+        .lastIndex(known)
+        .holdOffNanos(STICKY_NANOS)
+        .build();
   }
 
   static io.pekkoraft.message.Bytes bytes(int value) {
@@ -289,14 +304,11 @@ public class ReplicationTest {
     AppendEntries append = leader.lastTo(peer, AppendEntries.class);
     leader.from(
         peer,
-        new AppendReply(
-            append.term(),
-            append.sentNanos(),
-            true,
-            append.slice().previous().index(),
-            append.slice().lastIndex(),
-            0,
-            STICKY_NANOS));
+        appendAccepted(append.term())
+            .sentNanos(append.sentNanos())
+            .previousIndex(append.slice().previous().index())
+            .index(append.slice().lastIndex())
+            .holdOffNanos(STICKY_NANOS));
   }
 
   /**
@@ -315,14 +327,17 @@ public class ReplicationTest {
   void a_restarted_follower_counts_for_a_commit_only_after_it_has_answered_the_stale_disk_check() {
     RoleUnderTest leader = RoleUnderTest.leader(1);
     leader.restart(B, 200);
-    leader.from(B, new AppendReply(2, leader.ports.now, true, 0, 1, 0));
+    leader.from(B, appendAccepted(2).sentNanos(leader.ports.now).index(1));
     assertThat(leader.state().commitIndex()).isZero();
     leader.beat(1);
     assertThat(leader.sentTo(B, OtherLife.class)).hasSize(1);
 
-    leader.from(B, new Acknowledged(2, LogPosition.ZERO, LogPosition.ZERO, 0, 1 << 20));
+    leader.from(
+        B,
+        new Acknowledged(
+            2, LogPosition.ZERO, LogPosition.ZERO, /* knownStart= */ 0, /* ownStart= */ 1 << 20));
 
-    leader.from(B, new AppendReply(2, leader.ports.now, true, 0, 1, 0));
+    leader.from(B, appendAccepted(2).sentNanos(leader.ports.now).index(1));
     assertThat(leader.state().commitIndex()).isEqualTo(1);
     assertThat(leader.state().hardState().startOf(B, 1)).isEqualTo(1 << 20);
   }

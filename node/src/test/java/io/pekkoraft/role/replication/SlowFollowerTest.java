@@ -1,5 +1,7 @@
 package io.pekkoraft.role.replication;
 
+import static io.pekkoraft.role.Messages.appendAccepted;
+import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.RoleUnderTest.STICKY_NANOS;
@@ -10,9 +12,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.Applied;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,7 +38,12 @@ class SlowFollowerTest {
     RoleUnderTest.recovered(node, 1, commands(LAST - 1)).win().persistAll();
     AppendEntries first = node.lastTo(B, AppendEntries.class);
     node.from(
-        B, new AppendReply(first.term(), first.sentNanos(), true, LAST - 1, LAST, 0, STICKY_NANOS));
+        B,
+        appendAccepted(first.term())
+            .sentNanos(first.sentNanos())
+            .previousIndex(LAST - 1)
+            .index(LAST)
+            .holdOffNanos(STICKY_NANOS));
     node.beat(1);
     answerHeartbeat(node, C, 5);
     node.beat(1);
@@ -58,8 +63,11 @@ class SlowFollowerTest {
     Heartbeat beat = node.lastTo(follower, Heartbeat.class);
     node.from(
         follower,
-        new HeartbeatReply(
-            beat.term(), beat.sentNanos(), last, last, STICKY_NANOS, 0, 0, 0, 0, 1, 0, 0));
+        heartbeatReply(beat.term())
+            .sentNanos(beat.sentNanos())
+            .matchIndex(last)
+            .lastIndex(last)
+            .holdOffNanos(STICKY_NANOS));
   }
 
   private static LogEntry[] commands(int count) {

@@ -1,5 +1,10 @@
 package io.pekkoraft.role.replication;
 
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.appendRefused;
+import static io.pekkoraft.role.Messages.heartbeat;
+import static io.pekkoraft.role.Messages.installSnapshot;
+import static io.pekkoraft.role.Messages.installSnapshotReply;
 import static io.pekkoraft.role.RoleUnderTest.A;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
@@ -17,8 +22,6 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.role.OutcomeTest;
@@ -52,7 +55,8 @@ class SnapshotTransferTest {
     leader.recover(List.of(new LogBatch(new HardState(2, null), snapshot(LOG, 4), 0, List.of())));
     leader.win().persistAll();
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
-    leader.from(B, new AppendReply(3, probe.sentNanos(), false, 4, 1, 1));
+    leader.from(
+        B, appendRefused(3).sentNanos(probe.sentNanos()).previousIndex(4).index(1).conflictTerm(1));
     assertThat(leader.ports.partsRead).hasSize(1);
     return leader;
   }
@@ -68,13 +72,20 @@ class SnapshotTransferTest {
     read(leader, 0, 4);
     leader.elapse(1);
     InstallSnapshot part = leader.lastTo(B, InstallSnapshot.class);
-    leader.from(B, new InstallSnapshotReply(3, part.sentNanos(), 4, 4, false));
+    leader.from(
+        B, installSnapshotReply(3).sentNanos(part.sentNanos()).snapshotIndex(4).nextOffset(4));
     assertThat(leader.ports.partsRead.get(1).offset()).isEqualTo(4);
     read(leader, 4, 4);
     leader.elapse(1);
     part = leader.lastTo(B, InstallSnapshot.class);
     leader.forgetSent();
-    leader.from(B, new InstallSnapshotReply(3, part.sentNanos(), 4, 10, true));
+    leader.from(
+        B,
+        installSnapshotReply(3)
+            .sentNanos(part.sentNanos())
+            .snapshotIndex(4)
+            .nextOffset(10)
+            .done(true));
 
     assertThat(leader.lastTo(B, AppendEntries.class).slice().previous().index()).isEqualTo(4);
   }
@@ -85,7 +96,8 @@ class SnapshotTransferTest {
     read(leader, 0, 4);
     leader.elapse(1);
     InstallSnapshot part = leader.lastTo(B, InstallSnapshot.class);
-    InstallSnapshotReply reply = new InstallSnapshotReply(3, part.sentNanos(), 4, 4, false);
+    InstallSnapshotReply reply =
+        installSnapshotReply(3).sentNanos(part.sentNanos()).snapshotIndex(4).nextOffset(4).build();
     leader.from(B, reply);
     leader.from(B, reply);
     read(leader, 4, 4);
@@ -136,9 +148,11 @@ class SnapshotTransferTest {
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(LOG, 0, 1).entries().toArray(LogEntry[]::new));
     node.from(
-        B, new InstallSnapshot(2, snapshot(LOG, 4), 0, new Bytes(new byte[4]), 987_654_321, 0));
-    node.from(C, new Heartbeat(3, 0, -5, 0));
-    node.deliver(new NodeCommand.SnapshotPartStored(snapshot(LOG, 4), 4, false));
+        B, installSnapshot(2, snapshot(LOG, 4), new Bytes(new byte[4])).sentNanos(987_654_321));
+    node.from(C, heartbeat(3).sentNanos(-5));
+    node.deliver(
+        new NodeCommand.SnapshotPartStored(
+            snapshot(LOG, 4), /* nextOffset= */ 4, /* complete= */ false));
 
     assertThat(node.sentTo(C, InstallSnapshotReply.class)).isEmpty();
   }
@@ -147,9 +161,11 @@ class SnapshotTransferTest {
   void a_fully_received_snapshot_is_installed_even_if_the_leader_has_changed() {
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(LOG, 0, 1).entries().toArray(LogEntry[]::new));
-    node.from(B, new InstallSnapshot(2, snapshot(LOG, 4), 0, new Bytes(new byte[10]), 1, 0));
-    node.from(C, new Heartbeat(3, 0, 1, 0));
-    node.deliver(new NodeCommand.SnapshotPartStored(snapshot(LOG, 4), 10, true));
+    node.from(B, installSnapshot(2, snapshot(LOG, 4), new Bytes(new byte[10])).sentNanos(1));
+    node.from(C, heartbeat(3).sentNanos(1));
+    node.deliver(
+        new NodeCommand.SnapshotPartStored(
+            snapshot(LOG, 4), /* nextOffset= */ 10, /* complete= */ true));
 
     assertThat(node.state().log().base()).isEqualTo(LOG[3].position());
     assertThat(node.ports.restored).containsExactly(snapshot(LOG, 4));
@@ -159,15 +175,23 @@ class SnapshotTransferTest {
   void an_installed_snapshot_is_acknowledged_only_once_it_is_durable() {
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(LOG, 0, 1).entries().toArray(LogEntry[]::new));
-    node.from(B, new InstallSnapshot(2, snapshot(LOG, 4), 0, new Bytes(new byte[10]), 1, 0));
-    node.deliver(new NodeCommand.SnapshotPartStored(snapshot(LOG, 4), 10, true));
+    node.from(B, installSnapshot(2, snapshot(LOG, 4), new Bytes(new byte[10])).sentNanos(1));
+    node.deliver(
+        new NodeCommand.SnapshotPartStored(
+            snapshot(LOG, 4), /* nextOffset= */ 10, /* complete= */ true));
     assertThat(node.sentTo(B, InstallSnapshotReply.class)).isEmpty();
     assertThat(node.runtime.durableIndex()).isZero();
     assertThat(node.ports.compacted).isEmpty();
 
     node.persistAll();
     assertThat(node.lastTo(B, InstallSnapshotReply.class))
-        .isEqualTo(new InstallSnapshotReply(2, 1, 4, 10, true));
+        .isEqualTo(
+            installSnapshotReply(2)
+                .sentNanos(1)
+                .snapshotIndex(4)
+                .nextOffset(10)
+                .done(true)
+                .build());
     assertThat(node.runtime.durableIndex()).isEqualTo(4);
     assertThat(node.ports.compacted).isEmpty(); // an older snapshot may still be in use
     node.deliver(new NodeCommand.Applied(4));
@@ -177,7 +201,7 @@ class SnapshotTransferTest {
   @Test
   void an_old_snapshot_changes_nothing() {
     RoleUnderTest node = RoleUnderTest.follower(2, LOG);
-    node.from(B, new InstallSnapshot(2, snapshot(LOG, 2), 0, new Bytes(new byte[10]), 1, 0));
+    node.from(B, installSnapshot(2, snapshot(LOG, 2), new Bytes(new byte[10])).sentNanos(1));
 
     assertThat(node.log()).containsExactly(LOG);
     assertThat(node.ports.partsStored).isEmpty();
@@ -190,9 +214,11 @@ class SnapshotTransferTest {
     LogEntry[] conflicting = terms(1, 1, 1, 1, 1);
     LogEntry[] leaders = terms(1, 1, 1, 2, 3);
     RoleUnderTest node = RoleUnderTest.follower(2, conflicting);
-    node.from(B, new InstallSnapshot(3, snapshot(leaders, 4), 0, new Bytes(new byte[10]), 1, 0));
-    node.deliver(new NodeCommand.SnapshotPartStored(snapshot(leaders, 4), 10, true));
-    node.from(B, new AppendEntries(3, slice(leaders, 4, 5), 4, 2, 0));
+    node.from(B, installSnapshot(3, snapshot(leaders, 4), new Bytes(new byte[10])).sentNanos(1));
+    node.deliver(
+        new NodeCommand.SnapshotPartStored(
+            snapshot(leaders, 4), /* nextOffset= */ 10, /* complete= */ true));
+    node.from(B, appendEntries(3, slice(leaders, 4, 5)).commitIndex(4).sentNanos(2));
 
     assertThat(node.log()).containsExactly(leaders[4]);
     assertThat(node.state().term()).isEqualTo(3);
@@ -207,13 +233,13 @@ class SnapshotTransferTest {
         RoleUnderTest.recovered(
             new RoleUnderTest(RoleUnderTest.settings(16, 200), 0, "a", "b", "c"), 1);
     LogEntry[] log = terms(1, 1, 1, 1, 1, 1, 1, 1);
-    node.from(B, new AppendEntries(1, slice(log, 0, 3), 3, 0, 0));
+    node.from(B, appendEntries(1, slice(log, 0, 3)).commitIndex(3));
     node.deliver(new NodeCommand.Applied(3));
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
-    node.from(B, new AppendEntries(1, slice(log, 3, 8), 8, 0, 0));
+    node.from(B, appendEntries(1, slice(log, 3, 8)).commitIndex(8));
     node.deliver(new NodeCommand.Applied(8));
     node.persistAll();
-    node.deliver(new NodeCommand.SnapshotTaken(3, "snapshot-3", 10, "hash-3"));
+    node.deliver(new NodeCommand.SnapshotTaken(3, "snapshot-3", /* length= */ 10, "hash-3"));
 
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(2);
   }
@@ -224,16 +250,16 @@ class SnapshotTransferTest {
         RoleUnderTest.recovered(
             new RoleUnderTest(RoleUnderTest.settings(16, 200), 0, "a", "b", "c"), 1);
     LogEntry[] log = terms(1, 1, 1, 1);
-    node.from(B, new AppendEntries(1, slice(log, 0, 3), 3, 0, 0));
+    node.from(B, appendEntries(1, slice(log, 0, 3)).commitIndex(3));
     node.deliver(new NodeCommand.Applied(3));
     node.deliver(new NodeCommand.SnapshotNotTaken(new IOException("no space left")));
     assertThat(node.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
     assertThat(node.ports.alarms).singleElement().asString().contains("no space left");
 
-    node.from(B, new AppendEntries(1, slice(log, 3, 4), 4, 0, 0));
+    node.from(B, appendEntries(1, slice(log, 3, 4)).commitIndex(4));
     node.deliver(new NodeCommand.Applied(4));
     node.elapse(9_999);
-    node.from(B, new Heartbeat(1, 4, 0, 0));
+    node.from(B, heartbeat(1).commitIndex(4));
     node.fire(Timeout.ELECTION);
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
     node.elapse(1);

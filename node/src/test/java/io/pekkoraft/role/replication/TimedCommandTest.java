@@ -1,12 +1,12 @@
 package io.pekkoraft.role.replication;
 
+import static io.pekkoraft.role.Messages.appendAccepted;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.terms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.role.CommandTimes;
 import io.pekkoraft.role.OutcomeTest.Request;
 import io.pekkoraft.role.RoleUnderTest;
@@ -35,7 +35,10 @@ class TimedCommandTest {
     long last = leader.state().log().lastIndex();
     leader.from(
         B,
-        new AppendReply(2, append.sentNanos(), true, append.slice().previous().index(), last, 0));
+        appendAccepted(2)
+            .sentNanos(append.sentNanos())
+            .previousIndex(append.slice().previous().index())
+            .index(last));
   }
 
   private void aMillisecondApart(Runnable first, Runnable second) {

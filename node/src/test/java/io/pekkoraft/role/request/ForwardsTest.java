@@ -1,5 +1,10 @@
 package io.pekkoraft.role.request;
 
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.applied;
+import static io.pekkoraft.role.Messages.header;
+import static io.pekkoraft.role.Messages.heartbeat;
+import static io.pekkoraft.role.Messages.installSnapshot;
 import static io.pekkoraft.role.OutcomeTest.propose;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
@@ -24,8 +29,6 @@ import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Forwarded;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.Placed;
 import io.pekkoraft.role.OutcomeTest;
 import io.pekkoraft.role.RoleUnderTest;
@@ -78,8 +81,9 @@ class ForwardsTest {
       Placed... placed) {
     node.from(
         leader,
-        new AppendEntries(
-            term, slice(log, previous, log.length), commit, 0, 0, 0, List.of(placed)));
+        appendEntries(term, slice(log, previous, log.length))
+            .commitIndex(commit)
+            .placed(List.of(placed)));
   }
 
   private static long lastRequestIdTo(RoleUnderTest node, NodeId leader) {
@@ -91,7 +95,7 @@ class ForwardsTest {
   private static List<Forwarded> forwardedWhileBLeadsFor(RoleUnderTest node, int seconds) {
     for (int i = 0; i < 10 * seconds; i++) {
       node.elapse(100);
-      node.from(B, new Heartbeat(2, 0, 0, 0));
+      node.from(B, heartbeat(2));
     }
     return node.sentTo(B, ForwardProposal.class).stream()
         .flatMap(forward -> forward.requests().stream())
@@ -165,8 +169,8 @@ class ForwardsTest {
   @Test
   void a_member_whose_results_differ_leaves_the_answer_to_the_leader() {
     RoleUnderTest node = followerOfB();
-    node.from(B, new Heartbeat(2, 1, 0, 0, 0, Heartbeat.NOTHING_PROVEN, 1, List.of(7), 1));
-    node.deliver(new NodeCommand.Applied(1, 0, Long.MAX_VALUE, 0, 1, new int[] {8}));
+    node.from(B, heartbeat(2).commitIndex(1).resultsThrough(1).results(List.of(7)).durableIndex(1));
+    node.deliver(applied(1).results(new int[] {8}).build());
     OutcomeTest.Request request = propose(node, 5);
     long number = lastRequestIdTo(node, B);
     append(node, B, 2, log(2, 0, 2, 5), 1, 2, new Placed(2, number));
@@ -184,7 +188,7 @@ class ForwardsTest {
     append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 2);
     assertThat(node.sentTo(C, ForwardProposal.class)).isEmpty(); // term 3 has no commit yet
 
-    node.from(C, new Heartbeat(3, 3, 1, 0));
+    node.from(C, heartbeat(3).commitIndex(3).sentNanos(1));
     assertThat(node.lastTo(C, ForwardProposal.class).term()).isEqualTo(3);
     Forwarded again = node.lastForwardedTo(C);
     node.from(B, new ForwardReply(2, again.requestId() - 1, new Outcome.NotLeader(null))); // late
@@ -225,9 +229,12 @@ class ForwardsTest {
     OutcomeTest.Request request = propose(node, 5);
     Header known = node.headerFrom(B);
     Header unknown =
-        new Header(known.group(), B, 1, known.fromLife(), known.to(), 1, Header.UNKNOWN_LIFE);
-    node.deliver(
-        new Envelope(unknown, new AppendEntries(2, slice(log(2, 0, 2, 5), 1, 2), 0, 0, 0)));
+        header(B, known.to())
+            .group(known.group())
+            .fromLife(known.fromLife())
+            .toLife(Header.UNKNOWN_LIFE)
+            .build();
+    node.deliver(new Envelope(unknown, appendEntries(2, slice(log(2, 0, 2, 5), 1, 2)).build()));
     append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 3);
 
     assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Indeterminate.class);
@@ -246,8 +253,9 @@ class ForwardsTest {
             "snapshot",
             1,
             "hash");
-    node.from(C, new InstallSnapshot(3, snapshot, 0, new Bytes(new byte[1]), 0, 0));
-    node.deliver(new NodeCommand.SnapshotPartStored(snapshot, 1, true));
+    node.from(C, installSnapshot(3, snapshot, new Bytes(new byte[1])));
+    node.deliver(
+        new NodeCommand.SnapshotPartStored(snapshot, /* nextOffset= */ 1, /* complete= */ true));
 
     assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Indeterminate.class);
   }
@@ -271,7 +279,7 @@ class ForwardsTest {
     node.from(B, new ForwardReply(2, lastRequestIdTo(node, B), new Outcome.NotLeader(C)));
     assertThat(request.outcomes).isEmpty();
 
-    node.from(C, new Heartbeat(3, 0, 0, 0));
+    node.from(C, heartbeat(3));
     assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(1);
   }
 
@@ -354,7 +362,7 @@ class ForwardsTest {
     assertThat(requests.get(0).outcomes).containsExactly(new Outcome.Rejected("no"));
     assertThat(requests.get(1).outcomes).isEmpty();
 
-    node.from(C, new Heartbeat(3, 0, 0, 0)); // the refused request is retried with c
+    node.from(C, heartbeat(3)); // the refused request is retried with c
     assertThat(node.lastForwardedTo(C).command().length()).isEqualTo(3);
     assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(1);
   }

@@ -1,5 +1,10 @@
 package io.pekkoraft.role.snapshot;
 
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.appendRefused;
+import static io.pekkoraft.role.Messages.heartbeat;
+import static io.pekkoraft.role.Messages.heartbeatReply;
+import static io.pekkoraft.role.Messages.snapshotWanted;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.RoleUnderTest.terms;
@@ -20,9 +25,6 @@ import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
 import io.pekkoraft.message.NodeCommand.SnapshotPartStored;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.AppendReply;
-import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
@@ -58,7 +60,7 @@ class SnapshotFetchTest {
 
   /** Delivers a heartbeat, and the leader's order to fetch the snapshot. */
   private void order(NodeId leader, long term) {
-    node.from(leader, new Heartbeat(term, 0, node.ports.now, 0));
+    node.from(leader, heartbeat(term).sentNanos(node.ports.now));
     node.from(leader, new FetchSnapshot(term, SNAPSHOT.position(), B_THEN_C));
   }
 
@@ -118,7 +120,7 @@ class SnapshotFetchTest {
   void a_joining_node_reports_that_it_is_receiving_a_snapshot() {
     RoleUnderTest newcomer =
         RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "b", "c"), 2);
-    newcomer.from(C, new Heartbeat(2, 0, newcomer.ports.now, 0));
+    newcomer.from(C, heartbeat(2).sentNanos(newcomer.ports.now));
     assertThat(newcomer.subsystems.noMember()).contains("not a member");
     newcomer.from(C, new FetchSnapshot(2, SNAPSHOT.position(), B_THEN_C));
     assertThat(newcomer.subsystems.noMember()).contains("is receiving a snapshot");
@@ -146,13 +148,13 @@ class SnapshotFetchTest {
             "hash-4.list");
     Bytes bytes = new Bytes(new byte[PART]);
     order(C, 2);
-    node.from(B, new SnapshotPart(2, list, 0, bytes));
-    node.deliver(new SnapshotPartStored(list, 4, false));
-    node.from(B, new SnapshotPart(2, list, 4, bytes));
-    node.from(B, new SnapshotPart(2, list, 8, bytes));
+    node.from(B, new SnapshotPart(2, list, /* offset= */ 0, bytes));
+    node.deliver(new SnapshotPartStored(list, /* nextOffset= */ 4, /* complete= */ false));
+    node.from(B, new SnapshotPart(2, list, /* offset= */ 4, bytes));
+    node.from(B, new SnapshotPart(2, list, /* offset= */ 8, bytes));
     askedOf(B);
 
-    node.deliver(new SnapshotPartStored(list, 33, false));
+    node.deliver(new SnapshotPartStored(list, /* nextOffset= */ 33, /* complete= */ false));
 
     assertThat(askedOf(B)).containsExactly(33L, 37L);
   }
@@ -162,7 +164,7 @@ class SnapshotFetchTest {
     order(C, 2);
     askedOf(B);
     node.from(B, part(2, 0));
-    node.deliver(new SnapshotPartStored(SNAPSHOT, 24, false));
+    node.deliver(new SnapshotPartStored(SNAPSHOT, /* nextOffset= */ 24, /* complete= */ false));
     assertThat(askedOf(B)).startsWith(24L);
     assertThat(node.ports.resumedAt).containsExactly(24L);
   }
@@ -207,10 +209,13 @@ class SnapshotFetchTest {
   void a_corrupt_part_is_discarded_and_requested_again() {
     order(C, 2);
     askedOf(B);
-    node.from(B, new SnapshotPart(2, SNAPSHOT, 0, new Bytes(new byte[PART]), 1));
+    node.from(
+        B,
+        new SnapshotPart(
+            2, SNAPSHOT, /* offset= */ 0, new Bytes(new byte[PART]), /* checksum= */ 1));
     assertThat(node.ports.partsStored).isEmpty();
     node.elapse(1000);
-    node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    node.from(C, heartbeat(2).sentNanos(node.ports.now));
 
     assertThat(askedOf(B)).containsExactly(0L);
   }
@@ -235,7 +240,7 @@ class SnapshotFetchTest {
     assertThat(askedOf(B)).containsExactly(0L);
     for (int i = 0; i < 5; i++) {
       node.elapse(1000);
-      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+      node.from(C, heartbeat(2).sentNanos(node.ports.now));
     }
     assertThat(askedOf(C)).contains(0L);
   }
@@ -247,7 +252,7 @@ class SnapshotFetchTest {
   private void pause() {
     node.elapse(10_000);
     for (int i = 0; i < 3; i++) {
-      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+      node.from(C, heartbeat(2).sentNanos(node.ports.now));
       node.elapse(100);
     }
   }
@@ -275,7 +280,7 @@ class SnapshotFetchTest {
     for (; seconds < 1000 && askedOf(other).isEmpty(); seconds++) {
       node.from(source, SnapshotPart.writing(2, SNAPSHOT, 0));
       node.elapse(1000);
-      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+      node.from(C, heartbeat(2).sentNanos(node.ports.now));
     }
     return seconds;
   }
@@ -293,7 +298,7 @@ class SnapshotFetchTest {
     for (int second = 1; second < 500; second++) {
       node.from(B, SnapshotPart.writing(2, SNAPSHOT, second));
       node.elapse(1000);
-      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+      node.from(C, heartbeat(2).sentNanos(node.ports.now));
     }
     assertThat(secondsOfWriting(B, C)).isEqualTo(120);
   }
@@ -304,7 +309,7 @@ class SnapshotFetchTest {
     sender.deliver(new NodeCommand.Applied(4));
     sender.deliver(new SnapshotPartRead(B, SNAPSHOT, 0, new Bytes(new byte[0]))); // read error
     sender.ports.capturedBytesWritten = 7;
-    sender.from(B, new SnapshotWanted(2, 5, null, 0, PART));
+    sender.from(B, snapshotWanted(2).index(5).maxBytes(PART));
     assertThat(sender.lastTo(B, SnapshotPart.class).offset()).isEqualTo(7);
   }
 
@@ -312,9 +317,9 @@ class SnapshotFetchTest {
   void peers_are_asked_to_keep_the_log_while_the_snapshot_is_being_written() {
     order(C, 2);
     node.from(B, SnapshotPart.writing(2, SNAPSHOT, 0));
-    node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+    node.from(C, heartbeat(2).sentNanos(node.ports.now));
     assertThat(node.lastTo(C, SnapshotWanted.class))
-        .isEqualTo(new SnapshotWanted(2, 4, SNAPSHOT.withoutState(), 0, 0));
+        .isEqualTo(snapshotWanted(2).index(4).snapshot(SNAPSHOT.withoutState()).build());
   }
 
   @Test
@@ -324,7 +329,7 @@ class SnapshotFetchTest {
     List<Long> askedOfC = new ArrayList<>();
     for (int i = 0; i < 60 && askedOfC.isEmpty(); i++) {
       node.elapse(100);
-      node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
+      node.from(C, heartbeat(2).sentNanos(node.ports.now));
       askedOfC.addAll(askedOf(C));
     }
     assertThat(askedOfC).containsExactly(0L);
@@ -335,7 +340,7 @@ class SnapshotFetchTest {
     order(C, 2);
     askedOf(B);
     node.from(B, part(2, 0));
-    node.deliver(new SnapshotPartStored(SNAPSHOT, 20, false));
+    node.deliver(new SnapshotPartStored(SNAPSHOT, /* nextOffset= */ 20, /* complete= */ false));
     assertThat(askedOf(B)).startsWith(20L);
   }
 
@@ -363,7 +368,13 @@ class SnapshotFetchTest {
 
   private static void assertServesPart(RoleUnderTest sender, long offset) {
     long term = sender.state().term();
-    sender.from(B, new SnapshotWanted(term, 4, offset == 0 ? null : SNAPSHOT, offset, PART));
+    sender.from(
+        B,
+        snapshotWanted(term)
+            .index(4)
+            .snapshot(offset == 0 ? null : SNAPSHOT)
+            .offset(offset)
+            .maxBytes(PART));
     sender.deliver(new SnapshotPartRead(B, SNAPSHOT, offset, new Bytes(new byte[PART])));
     SnapshotPart part = sender.lastTo(B, SnapshotPart.class);
     assertThat(part).isEqualTo(part(term, offset));
@@ -376,7 +387,7 @@ class SnapshotFetchTest {
     sender.win();
     assertThat(sender.kind()).isEqualTo(RaftStatus.Role.LEADER);
     assertServesPart(sender, 4);
-    sender.from(C, new Heartbeat(7, 0, 1, 0));
+    sender.from(C, heartbeat(7).sentNanos(1));
     assertThat(sender.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
     assertServesPart(sender, 8);
   }
@@ -384,21 +395,22 @@ class SnapshotFetchTest {
   @Test
   void a_member_without_a_recent_enough_snapshot_reports_that_it_has_none() {
     RoleUnderTest sender = withSnapshot();
-    sender.from(B, new SnapshotWanted(2, 5, null, 0, PART));
+    sender.from(B, snapshotWanted(2).index(5).maxBytes(PART));
     assertThat(sender.lastTo(B, SnapshotPart.class)).isEqualTo(SnapshotPart.none(2));
   }
 
   @Test
   void an_unreadable_snapshot_is_replaced_by_a_new_one() {
     RoleUnderTest sender = withSnapshot();
-    sender.from(C, new AppendEntries(2, RoleUnderTest.slice(terms(1, 1, 1, 2, 2), 4, 5), 5, 0, 0));
+    sender.from(
+        C, appendEntries(2, RoleUnderTest.slice(terms(1, 1, 1, 2, 2), 4, 5)).commitIndex(5));
     sender.persistAll().deliver(new NodeCommand.Applied(5));
     assertServesPart(sender, 0);
     sender.deliver(new SnapshotPartRead(B, SNAPSHOT, PART, new Bytes(new byte[0])));
     assertThat(sender.ports.snapshotsAskedFor).isEqualTo(1);
 
     sender.deliver(new NodeCommand.SnapshotTaken(5, "snapshot-5", LENGTH, "hash-5"));
-    sender.from(B, new SnapshotWanted(2, 4, null, 0, PART));
+    sender.from(B, snapshotWanted(2).index(4).maxBytes(PART));
     assertThat(sender.ports.partsRead)
         .extracting(part -> part.snapshot().file())
         .containsExactly("snapshot-4", "snapshot-5");
@@ -416,16 +428,17 @@ class SnapshotFetchTest {
     RoleUnderTest leader = withSnapshot();
     leader.win().persistAll();
     long now = leader.ports.now;
-    leader.from(C, new HeartbeatReply(3, now, 0, 0, 0, 5, 0, snapshotIndex, 0, 1, 0, 0));
+    leader.from(C, heartbeatReply(3).sentNanos(now).appliedIndex(5).snapshotIndex(snapshotIndex));
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
-    leader.from(B, new AppendReply(3, probe.sentNanos(), false, 4, 1, 1));
+    leader.from(
+        B, appendRefused(3).sentNanos(probe.sentNanos()).previousIndex(4).index(1).conflictTerm(1));
     return leader;
   }
 
   @Test
   void a_leader_asks_the_peers_to_keep_the_log_before_the_fetch_begins() {
     assertThat(leaderWhenCHas(3).sentTo(C, SnapshotWanted.class))
-        .containsExactly(new SnapshotWanted(3, 4, SNAPSHOT, 0, 0));
+        .containsExactly(snapshotWanted(3).index(4).snapshot(SNAPSHOT).build());
   }
 
   @Test

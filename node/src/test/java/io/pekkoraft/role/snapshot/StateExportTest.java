@@ -1,5 +1,7 @@
 package io.pekkoraft.role.snapshot;
 
+import static io.pekkoraft.role.Messages.appendEntries;
+import static io.pekkoraft.role.Messages.snapshotWanted;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static java.util.Objects.requireNonNull;
@@ -11,9 +13,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.SnapshotPart;
-import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.role.RoleUnderTest;
 import io.pekkoraft.role.context.NodePorts;
 import java.util.Set;
@@ -37,7 +37,9 @@ class StateExportTest {
     int asked = node.ports.snapshotsAskedFor;
     node.from(
         C,
-        new AppendEntries(1, RoleUnderTest.slice(LOG, index - 1, index), index, node.ports.now, 0));
+        appendEntries(1, RoleUnderTest.slice(LOG, index - 1, index))
+            .commitIndex(index)
+            .sentNanos(node.ports.now));
     node.persistAll();
     node.deliver(new NodeCommand.Applied(index));
     assertThat(node.ports.snapshotsAskedFor).as("a commit at " + index).isEqualTo(asked + 1);
@@ -47,7 +49,7 @@ class StateExportTest {
 
   private void ask() {
     node.forgetSent();
-    node.from(B, new SnapshotWanted(1, 1, null, 0, 4));
+    node.from(B, snapshotWanted(1).index(1).maxBytes(4));
   }
 
   private void written(long index) {
@@ -107,9 +109,9 @@ class StateExportTest {
   @Test
   void recent_entries_are_kept_after_the_store_commits_in_case_a_peer_has_just_begun_an_export() {
     RoleUnderTest roomy = RoleUnderTest.follower(1);
-    roomy.from(C, new AppendEntries(1, RoleUnderTest.slice(LOG, 0, 4), 4, 0, 0));
+    roomy.from(C, appendEntries(1, RoleUnderTest.slice(LOG, 0, 4)).commitIndex(4));
     roomy.persistAll().deliver(new NodeCommand.Applied(4));
-    roomy.deliver(new SnapshotTaken(4, "", 0, ""));
+    roomy.deliver(new SnapshotTaken(4, "", /* length= */ 0, ""));
 
     assertThat(roomy.ports.kept).isEqualTo(new NodePorts.Kept(1, Set.of()));
   }
