@@ -9,6 +9,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.SessionSnapshot;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
+import io.pekkoraft.testkit.fullstack.group.CheckedStateMachine;
 import io.pekkoraft.testkit.safety.LogView;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -234,8 +235,8 @@ public record DurableLog(
     }
 
     /**
-     * Reads the index and hash that the tests' {@code CheckedStateMachine} writes into a snapshot.
-     * They come after the session data, if there is any.
+     * Reads the index and hash that {@link CheckedStateMachine} writes into a snapshot. They come
+     * after the session data, if there is any.
      */
     private static StateMark mark(Storage snapshots, String name) throws IOException {
       try (StorageFile file = snapshots.openForReading(name)) {

@@ -31,12 +31,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A group of real members in a {@link VirtualWorld}, named a, b, c and so on. Each member has its
  * own machine and actor system. Throughout the run, Raft's invariants are checked against both the
  * messages and the bytes on the disks. This class is not thread-safe.
+ *
+ * <p>Although it is internal, the class stays in the test kit's jar because the manual of release
+ * 0.2.0 told users that they could use it.
  *
  * <pre>{@code
  * FullStackCluster cluster = FullStackCluster.of(3, 1, Counter::new);
@@ -45,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * cluster.awaitLeader();
  * }</pre>
  */
+@InternalApi
 public final class FullStackCluster {
   /** The time within which a group without faults must elect a leader. */
   public static final Duration ELECTION_LIMIT = Cluster.ELECTION_LIMIT;
