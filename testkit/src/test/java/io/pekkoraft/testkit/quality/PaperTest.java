@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that every class, method, test and scenario mentioned in {@code docs/internals/paper.md}
- * exists.
+ * Checks that every class, method, test, mutant and scenario mentioned in {@code
+ * docs/internals/paper.md} exists.
  */
 class PaperTest {
   private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
@@ -45,15 +45,22 @@ class PaperTest {
     assertThat(missing).isEmpty();
   }
 
-  /** Returns the source files, keyed by simple class name. */
+  /** Returns the source files, keyed by simple class name, and the mutants, keyed by id. */
   private static Map<String, Path> sources() throws IOException {
     Map<String, Path> sources = new HashMap<>();
-    for (String module : List.of("persistence", "node", "testkit")) {
+    for (String module :
+        List.of(
+            "cluster-bootstrap/system-tests",
+            "cluster-bootstrap/core",
+            "persistence",
+            "node",
+            "testkit")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src"))) {
         files
-            .filter(file -> file.toString().endsWith(".java"))
+            .filter(
+                file -> file.toString().endsWith(".java") || file.toString().endsWith(".mutant"))
             .forEach(
-                file -> sources.put(String.valueOf(file.getFileName()).replace(".java", ""), file));
+                file -> sources.put(String.valueOf(file.getFileName()).split("[-.]", 2)[0], file));
       }
     }
     return sources;
