@@ -33,6 +33,8 @@ public record Page(String name, String text) {
         }
       }
     }
+    pages.add(of("node/README.md"));
+    pages.add(of("cluster-bootstrap/README.md"));
     pages.add(of("cluster-bootstrap/examples/README.md"));
     return pages;
   }
