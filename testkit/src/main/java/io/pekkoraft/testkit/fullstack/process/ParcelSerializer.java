@@ -3,6 +3,8 @@ package io.pekkoraft.testkit.fullstack.process;
 import com.typesafe.config.Config;
 import io.pekkoraft.transport.OutgoingMessage;
 import io.pekkoraft.transport.RemotingCheck;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
@@ -28,6 +30,9 @@ public final class ParcelSerializer {
   private final SimulatedRefProvider provider;
   private final @Nullable String journal;
   private @Nullable Serialization serialization;
+
+  /** The system actors by path, because parsing a path for each message is slow. */
+  private final Map<String, ActorRef> systemActors = new HashMap<>();
 
   ParcelSerializer(ExtendedActorSystem system, SimulatedRefProvider provider) {
     this.system = system;
@@ -105,12 +110,24 @@ public final class ParcelSerializer {
    */
   public void deliver(Parcel parcel, Object message) {
     String from = parcel.sender();
-    ActorRef sender = from == null ? ActorRef.noSender() : provider.resolveActorRef(from);
-    ActorRef recipient = provider.resolveActorRef(parcel.recipient());
+    ActorRef sender = from == null ? ActorRef.noSender() : resolve(from);
+    ActorRef recipient = resolve(parcel.recipient());
     if (message instanceof ActorSelectionMessage selection) {
       ActorSelection$.MODULE$.deliverSelection((InternalActorRef) recipient, sender, selection);
     } else {
       recipient.tell(message, sender);
     }
+  }
+
+  private ActorRef resolve(String path) {
+    ActorRef known = systemActors.get(path);
+    if (known != null && !known.isTerminated()) {
+      return known;
+    }
+    ActorRef found = provider.resolveActorRef(path);
+    if (path.contains("/system")) {
+      systemActors.put(path, found);
+    }
+    return found;
   }
 }
