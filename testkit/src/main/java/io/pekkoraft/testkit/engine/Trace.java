@@ -48,7 +48,9 @@ final class Trace {
   void mix(long nowNanos, SimulatedMember node, Object what) {
     mix(nowNanos);
     long kind = what instanceof Envelope envelope ? envelope.message().term() : 1;
-    mix(node.index() * 31L + what.getClass().getName().hashCode() * kind);
+    // The name of a lambda's class depends on the JVM, and on what it has loaded before.
+    Class<?> type = what.getClass().isHidden() ? what.getClass().getNestHost() : what.getClass();
+    mix(node.index() * 31L + type.getName().hashCode() * kind);
     if (node.isRunning()) {
       mix(node.state().term() * 31 + node.state().commitIndex());
       mix(node.state().log().lastHash() + node.kind().name().hashCode());
