@@ -49,9 +49,18 @@ abstract class SnapshotSource {
     if (captured == null) {
       return new Live(machine, own);
     }
-    // The protocol state is captured now as well, so that both parts belong to the same index.
-    Content capturedProtocolState = own.isNew() ? null : own.capture();
-    return new Captured(capturedProtocolState, captured);
+    try {
+      // The protocol state is captured now as well, so that both parts belong to the same index.
+      Content capturedProtocolState = own.isNew() ? null : own.capture();
+      return new Captured(capturedProtocolState, captured);
+    } catch (Throwable e) {
+      release(captured); // the copy of large tables can exhaust the heap
+      throw e;
+    }
+  }
+
+  private static void release(CapturedState state) {
+    UserCode.run(state::close, e -> LOG.warn("CapturedState.close threw", e));
   }
 
   private static @Nullable CapturedState capture(MachineAdapter machine) throws IOException {
@@ -153,7 +162,7 @@ abstract class SnapshotSource {
 
     @Override
     void close() {
-      UserCode.run(state::close, e -> LOG.warn("CapturedState.close threw", e));
+      release(state);
     }
   }
 
