@@ -19,6 +19,9 @@ import org.apache.pekko.annotation.InternalApi;
  * A member that stands for election in a new term (Raft 5.2). It cannot win until its own vote is
  * on disk.
  *
+ * <p>Each election has its own instance and its own term. {@link Role#onEnvelope} drops the replies
+ * of older terms, and no other role counts votes, so a stale vote never counts.
+ *
  * <p>Entered from {@link PreCandidate}, or from {@link Follower} in a leadership transfer (thesis
  * 3.10). Becomes {@link Leader} with a majority of the votes, and {@link Follower} when it learns
  * of a leader or a newer term. After a timeout it returns to {@link PreCandidate}, so that the term

@@ -60,6 +60,10 @@ final class FollowerCommit {
   /**
    * Commits the entries that are on both the leader's disk and this member's. It commits nothing if
    * a second process uses the node id of this member or of its leader.
+   *
+   * <p>The matched index starts at 0 with each new leader, and grows as this member accepts that
+   * leader's entries or snapshots. {@code durablyMatched} limits it to the entries on disk, and to
+   * 0 until the current term is on disk too.
    */
   void commitByNotice() {
     FlushNotice notice = flushNotice;

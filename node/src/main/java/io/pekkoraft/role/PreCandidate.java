@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Pre-vote rounds are numbered. A round ends when a leader makes contact, when the term changes,
  * or after the timeout set by {@link ElectionRounds}. Replies to a round that has ended are
- * ignored, so a stale grant cannot start an election against a live leader.
+ * ignored, so a stale grant cannot start an election against a live leader. The numbers begin again
+ * after a restart, but a reply names the boot id of the process that asked, and {@code PeerCheck}
+ * drops it in any other process.
  *
  * <p>When processes run the elections of many groups at once, two members of a group often start a
  * pre-vote at the same time. To avoid a split vote, the member with the greater id then abandons

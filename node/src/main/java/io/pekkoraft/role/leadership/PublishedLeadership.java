@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Publishes the leader's lease to other code in its process. The lease is published once an entry
  * of the current term is applied, and holds while no other leader can be elected. It is withdrawn
- * while the state is being restored.
+ * while the state is being restored. {@link LeadershipTransfer} ends it before the first message of
+ * a transfer, because that message releases the voters from their promises.
+ *
+ * <p>The published {@link Leadership} holds from the time that {@link LeaseProof} proves, for one
+ * election timeout shortened by the clock drift ({@code LeaderLease.durationNanos}).
  */
 @SuppressWarnings("deprecation") // only this class may prolong and end a Leadership
 public final class PublishedLeadership {

@@ -25,6 +25,9 @@ import java.util.List;
  * after the read arrived. A new leader first commits an entry of its own term, because until then
  * its commit index may be too low. The commit index may also be too low while {@link FlushNotices}
  * allow a follower to commit entries before the leader does.
+ *
+ * <p>This class only finds the index. The member that has the read answers it once its state
+ * machine has applied that index ({@link Reads#await}).
  */
 public final class LeaderReads {
   private static final byte[] NOTHING = {};

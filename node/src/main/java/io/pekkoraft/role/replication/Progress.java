@@ -82,7 +82,7 @@ public final class Progress {
 
   /**
    * The send time of the latest message that the follower has acknowledged. It never falls, and
-   * only a reply raises it, so leases and reads can rely on it.
+   * only a reply raises it, so reads can rely on it.
    */
   private long ackedSentNanos;
 
@@ -226,8 +226,8 @@ public final class Progress {
 
   /**
    * Returns how long the follower has been silent, not counting the time in which the idle group
-   * slept and sent no heartbeats. A small value therefore does not prove recent contact, so leases
-   * and reads use {@link #ackedSentNanos} instead.
+   * slept and sent no heartbeats. A small value therefore does not prove recent contact, so reads
+   * use {@link #ackedSentNanos} instead.
    */
   public long quietNanos(long nowNanos) {
     return nowNanos - LeaderClock.later(ackedSentNanos, wokeNanos);
