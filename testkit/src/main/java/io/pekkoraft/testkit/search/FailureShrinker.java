@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -235,9 +237,22 @@ public final class FailureShrinker {
     simplify(step -> rounded(step, MILLI).contains(step) ? List.of() : rounded(step, units));
     otherSeeds = 0;
     simplify(step -> rounded(step, MILLI / 10, MILLI / 100, MILLI / 1_000));
-    simplify(
-        step ->
-            List.of(step.with(step.words().stream().map(FailureShrinker::withTwoDigits).toList())));
+    otherSeeds = 3;
+    simplify(step -> List.of(withRoundValues(step, index -> true)));
+    otherSeeds = 0;
+    int words = best.steps().stream().mapToInt(it -> it.step().words().size()).max().orElse(0);
+    for (int word = 0; word < words; word++) {
+      int only = word;
+      simplify(step -> List.of(withRoundValues(step, index -> index == only)));
+    }
+  }
+
+  private static ScriptStep withRoundValues(ScriptStep step, IntPredicate atIndex) {
+    List<String> words = step.words();
+    return step.with(
+        IntStream.range(0, words.size())
+            .mapToObj(i -> atIndex.test(i) ? withTwoDigits(words.get(i)) : words.get(i))
+            .toList());
   }
 
   /** Returns the step with its start moved either way to each unit, and with a round length. */
@@ -260,7 +275,7 @@ public final class FailureShrinker {
 
   private static String withTwoDigits(String word) {
     int value = word.indexOf('=') + 1;
-    return word.matches(".+=[\\d.]+")
+    return word.matches(".+=[\\d.]+(E-\\d+)?")
         ? word.substring(0, value)
             + new BigDecimal(word.substring(value)).round(new MathContext(2)).toPlainString()
         : word;
