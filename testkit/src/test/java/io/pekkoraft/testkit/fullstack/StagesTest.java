@@ -13,6 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -173,6 +175,27 @@ class StagesTest {
         ApplicationCluster strict = kit.strict().start()) {
       lenient.elapse(SECOND);
       assertThatThrownBy(() -> strict.elapse(SECOND)).hasMessageContaining("created a thread");
+    }
+  }
+
+  @Test
+  void a_hook_for_the_end_of_the_jvm_is_no_thread_but_one_that_a_shutdown_task_starts_is() {
+    try (ApplicationCluster strict =
+        ApplicationTestKit.of(system -> {}).processes(1).strict().start()) {
+      CoordinatedShutdown shutdown = CoordinatedShutdown.get(strict.system("a"));
+      strict.machine("a").run(() -> shutdown.addCancellableJvmShutdownHook(() -> {}).cancel());
+      strict.elapse(SECOND);
+
+      List<IllegalStateException> errors = strict.expectError(IllegalStateException.class);
+      shutdown.addTask(
+          CoordinatedShutdown.PhaseServiceStop(),
+          "escape",
+          () -> {
+            new Thread(() -> {}).start();
+            return CompletableFuture.completedFuture(Done.done());
+          });
+      strict.terminate("a");
+      assertThat(errors).hasSize(1);
     }
   }
 

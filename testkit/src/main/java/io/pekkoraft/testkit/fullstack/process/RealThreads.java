@@ -78,9 +78,13 @@ final class RealThreads {
     creator.errors().error("the application created a thread", new IllegalStateException(remedy()));
   }
 
-  /** Recognizes the threads that a JVM creates only once, for all tests, or waits for at once. */
+  /**
+   * Recognizes the threads that a JVM creates only once, for all tests, or waits for at once, and
+   * Pekko's shutdown hooks, which start only after all tests.
+   */
   private static boolean isHarmless(StackWalker.StackFrame frame) {
     return frame.getMethodName().equals("<clinit>")
+        || frame.getMethodName().equals("addCancellableJvmShutdownHook")
         || HARMLESS.stream().anyMatch(frame.getClassName()::startsWith);
   }
 
