@@ -1,7 +1,13 @@
 package io.pekkoraft.cli;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Launcher;
+import io.pekkoraft.cli.command.SignalGuard;
+import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cluster.Counter;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.Systems;
@@ -15,10 +21,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine.Command;
 
 /**
  * Sends SIGTERM to commands that are halfway through their work. The extended tests need only time,
@@ -100,6 +108,37 @@ class InterruptedCommandIT {
       } finally {
         mayGoOn.complete(true);
       }
+    }
+  }
+
+  /** Completes its work in spite of the signal, as a restore does in its last steps. */
+  @Command(name = "late")
+  public static final class FinishesAnyway extends Subcommand {
+    public static void main(String[] arguments) {
+      Launcher.exit(new FinishesAnyway(), arguments);
+    }
+
+    @Override
+    protected int run(Console console) {
+      SignalGuard.writing(
+          () -> {
+            console.say("writing");
+            return catchThrowable(new CountDownLatch(1)::await);
+          });
+      new CompletableFuture<Boolean>().completeOnTimeout(true, 500, MILLISECONDS).join();
+      console.say("the directory is replaced");
+      return DONE;
+    }
+  }
+
+  @Tag("extended")
+  @Test
+  void a_command_still_says_what_it_has_done() {
+    try (RunningProgram command = Tool.start(FinishesAnyway.class)) {
+      command.awaitOutput("writing");
+      command.terminate();
+      assertThat(command.awaitEnd()).isEqualTo(TERMINATED);
+      assertThat(command.output()).contains("the directory is replaced");
     }
   }
 

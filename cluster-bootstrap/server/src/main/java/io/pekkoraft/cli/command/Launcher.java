@@ -35,8 +35,10 @@ public final class Launcher {
       System.setProperty(LOG_LEVEL, "OFF");
     }
     System.setProperty("logback.configurationFile", "pekko-raft-node-logback.xml");
-    System.exit(
-        run(command, new Console(System.getenv(), System.in, System.out, System.err), arguments));
+    Console console = new Console(System.getenv(), System.in, System.out, System.err);
+    int code = run(command, console, arguments);
+    SignalGuard.reported();
+    System.exit(code);
   }
 
   /** Runs a command and returns its exit code. */

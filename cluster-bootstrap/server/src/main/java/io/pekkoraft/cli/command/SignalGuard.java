@@ -12,11 +12,22 @@ public final class SignalGuard {
   /** The limit on the wait, so that a signal still ends a command whose disk hangs. */
   private static final long PATIENCE_SECONDS = 60;
 
+  /** The limit on the further wait for the command's last lines of output. */
+  private static final long REPORT_SECONDS = 5;
+
+  private static final CompletableFuture<Boolean> REPORTED = new CompletableFuture<>();
+
   private SignalGuard() {}
+
+  /** Lets the JVM exit, because the command has printed its outcome. */
+  static void reported() {
+    REPORTED.complete(true);
+  }
 
   /**
    * Runs work that writes files. A signal interrupts this thread, and the JVM exits only when the
-   * work has returned. So the work must either finish, or remove what it has written.
+   * work has returned. So the work must either finish, or remove what it has written. The command
+   * then gets time to say which of the two has happened.
    */
   public static <T, E extends Exception> T writing(Console.Work<T, E> work) throws E {
     Thread worker = Thread.currentThread();
@@ -26,6 +37,7 @@ public final class SignalGuard {
             () -> {
               worker.interrupt();
               returned.completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+              REPORTED.completeOnTimeout(false, REPORT_SECONDS, TimeUnit.SECONDS).join();
             },
             "remove unfinished files");
     try {
@@ -40,7 +52,7 @@ public final class SignalGuard {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
       } catch (IllegalStateException exiting) {
-        // The hook is running, and returns now.
+        // The hook is running.
       }
     }
   }
