@@ -19,7 +19,10 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -223,6 +226,20 @@ class WarningsTest {
           .hasSizeLessThanOrEqualTo(3)
           .anyMatch(line -> line.startsWith("a knows a leader again in " + GROUPS + " groups"))
           .anyMatch(line -> line.startsWith("a: the member c answers again"));
+    }
+  }
+
+  @Test
+  void a_process_whose_shutdown_is_slow_does_not_blame_those_that_have_stopped_first() {
+    String phase = CoordinatedShutdown.PhaseServiceStop();
+    try (ManyGroups groups =
+        ledByA("pekko.coordinated-shutdown.phases." + phase + ".timeout = 1 minute")) {
+      ApplicationCluster cluster = groups.cluster;
+      CoordinatedShutdown.get(cluster.system("a"))
+          .addTask(phase, "slow", () -> new CompletableFuture<Done>());
+      cluster.names().forEach(name -> cluster.machine(name).beginTermination(() -> {}));
+      assertThat(warnings(cluster, Duration.ofSeconds(40))).isEmpty();
+      assertThat(cluster.names()).filteredOn(cluster::isRunning).containsExactly("a");
     }
   }
 
