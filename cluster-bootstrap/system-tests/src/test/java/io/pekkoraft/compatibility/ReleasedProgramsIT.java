@@ -50,7 +50,7 @@ class ReleasedProgramsIT {
 
   /** The projects that a test of this class starts. All others have to bring their own tests. */
   private static final String STARTED =
-      "shaded-jar|spring-boot|release|main|carts|other-libraries|" + SCALA_SHOP;
+      "shaded-jar|spring-boot|release|main|carts|other-libraries|singleton|" + SCALA_SHOP;
 
   private static final String QUICK = "-XX:TieredStopAtLevel=1";
   private static final String PASSED = "Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0";
@@ -92,6 +92,10 @@ class ReleasedProgramsIT {
 
   static List<Release> sinceTheNestedModules() {
     return Release.since(Release.V0_4_0);
+  }
+
+  static List<Release> sinceTheSingletonExample() {
+    return Release.since(Release.V0_5_0);
   }
 
   /**
@@ -264,6 +268,19 @@ class ReleasedProgramsIT {
         "the projection has counted the item",
         () -> answer(carts, "GET", port + 2, "/products/tea", "").equals("200 {\"inCarts\":2}"),
         carts::output);
+  }
+
+  @ParameterizedTest
+  @MethodSource("sinceTheSingletonExample")
+  void the_singleton_answers_all_three_nodes(Release release) throws IOException {
+    Path project = project(release, "singleton");
+    maven(project, "package");
+    RunningProgram nodes =
+        start(
+            Program.of("bash", project.resolve("run"))
+                .variable("JAVA_HOME", System.getProperty("java.home"))
+                .variable("SINGLETON_PORT", FreePorts.takeConsecutive(3)));
+    List.of("a", "b", "c").forEach(id -> nodes.awaitOutput("Node " + id + " gets answers"));
   }
 
   private static List<String> projects(Release release) {
