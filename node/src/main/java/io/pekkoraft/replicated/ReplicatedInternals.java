@@ -1,6 +1,7 @@
 package io.pekkoraft.replicated;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.ApplicationErrors;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the handles and state machines of this package, for production and for the test kit. */
 @InternalApi
@@ -71,6 +73,21 @@ public final class ReplicatedInternals {
   /** Returns a copy of the state of a machine that was created from a {@link Replicated}. */
   public static Object copyOfState(StateMachine machine) {
     return ((ReplicatedMachine<?>) machine).copyOfState();
+  }
+
+  /** Returns the serializers of a machine, or null if it runs no replicated state. */
+  public static @Nullable Codec<Object> codecOf(StateMachine machine) {
+    return machine instanceof ReplicatedMachine<?> replicated ? replicated.values().codec() : null;
+  }
+
+  /** Returns the state of a machine as its {@link #codecOf codec} writes it. */
+  public static byte[] serializedState(StateMachine machine) {
+    return ((ReplicatedMachine<?>) machine).serializedState();
+  }
+
+  /** Returns the serialized reply in a command's result, or null if the command has failed. */
+  public static byte @Nullable [] serializedReply(byte[] result) {
+    return ReplyLayout.isReplied(result) ? ReplyLayout.value(result) : null;
   }
 
   /** Returns the types of the commands that have a handler. */

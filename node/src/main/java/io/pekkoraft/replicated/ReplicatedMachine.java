@@ -117,7 +117,15 @@ final class ReplicatedMachine<S>
   }
 
   S copyOfState() {
-    return asState(values.read(STATE, values.write(STATE, state)));
+    return asState(values.read(STATE, serializedState()));
+  }
+
+  byte[] serializedState() {
+    return values.write(STATE, state);
+  }
+
+  SerializedValues values() {
+    return values;
   }
 
   @SuppressWarnings("unchecked") // it was written from a value of this type

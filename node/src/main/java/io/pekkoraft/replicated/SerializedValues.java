@@ -46,6 +46,10 @@ final class SerializedValues {
     codec = Codec.serialization(system, Object.class);
   }
 
+  Codec<Object> codec() {
+    return codec;
+  }
+
   /**
    * @param role names the value in error messages, such as "the command"
    */

@@ -52,6 +52,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -116,6 +117,9 @@ public final class Cluster extends MessagesInHand {
   private final WrittenLogs logs;
   private final Map<String, ReplicatedRef<?>> refs = new HashMap<>();
   private @Nullable ReplicatedClients replicated;
+
+  /** The definitions of the members that were restarted with one of their own. */
+  private final Map<String, ReplicatedClients> upgraded = new HashMap<>();
 
   @InternalApi
   public Cluster(Simulator simulation) {
@@ -440,15 +444,19 @@ public final class Cluster extends MessagesInHand {
    * thread. For an actor, create a handle with {@link Replicated#ref} and {@link #group}.
    *
    * @param definition gives the handle its type. Its class and name must match those of the
-   *     definition that this cluster runs
-   * @throws IllegalStateException if this cluster runs another definition, or none
+   *     definition that the member runs
+   * @throws IllegalStateException if the member runs another definition, or none
    */
   @SuppressWarnings("unchecked") // both definitions have the same class
   public <S> ReplicatedRef<S> ref(String member, Replicated<S> definition) {
-    Replicated<?> running = replicated().definition();
+    Replicated<?> running = replicated(member).definition();
     if (running.getClass() != definition.getClass() || !running.name().equals(definition.name())) {
       throw new IllegalStateException(
-          "this cluster runs '%s', a %s".formatted(running.name(), running.getClass().getName()));
+          "%s runs '%s', a %s"
+              .formatted(
+                  upgraded.isEmpty() ? "this cluster" : member,
+                  running.name(),
+                  running.getClass().getName()));
     }
     return (ReplicatedRef<S>) anyRef(member);
   }
@@ -461,11 +469,43 @@ public final class Cluster extends MessagesInHand {
   private ReplicatedRef<?> anyRef(String member) {
     return refs.computeIfAbsent(
         member,
-        name -> replicated().newRef(new SimulatedGroup(simulation, member(name), requests)));
+        name -> replicated(name).newRef(new SimulatedGroup(simulation, member(name), requests)));
   }
 
-  private ReplicatedClients replicated() {
-    return ReplicatedClients.required(replicated);
+  private ReplicatedClients replicated(String member) {
+    return upgraded.getOrDefault(member, ReplicatedClients.required(replicated));
+  }
+
+  /**
+   * Restarts a member with another definition of its replicated state, as in a rolling upgrade or
+   * its rollback. Its later starts use that definition too, and so do {@link #ask}, {@link #read}
+   * and {@link #ref} for this member. A handle that you already have keeps its definition.
+   *
+   * @throws IllegalArgumentException if the definition has another name, or lacks a serializer
+   * @throws IllegalStateException if this cluster runs no replicated state
+   */
+  public void restartWith(String member, Replicated<?> definition) {
+    restartWith(member, definition, replicated(member).system());
+  }
+
+  /**
+   * Like {@link #restartWith(String, Replicated)}, with the serializers of the given actor system.
+   * Each release can then have a class loader of its own.
+   */
+  @InternalApi
+  public void restartWith(String member, Replicated<?> definition, ActorSystem<?> system) {
+    ReplicatedClients former = replicated(member);
+    if (!definition.name().equals(former.definition().name())) {
+      throw new IllegalArgumentException(
+          "the definition must keep the name '%s', because '%s' would be another group"
+              .formatted(former.definition().name(), definition.name()));
+    }
+    ReplicatedClients next = new ReplicatedClients(definition, system, former.isTolerant());
+    var unused = next.newStateMachine(); // reports a missing serializer before the member is down
+    restart(member, next::newStateMachine);
+    simulation.workload().describeOthersBy(next.commandsInWords());
+    upgraded.put(member, next);
+    refs.remove(member);
   }
 
   /**

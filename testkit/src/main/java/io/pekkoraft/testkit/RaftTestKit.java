@@ -143,7 +143,7 @@ public final class RaftTestKit {
     var unused = clients.newStateMachine(); // reports a missing serializer before any run
     RaftTestKit kit = of(clients::newStateMachine);
     kit.replicated = clients;
-    kit.words = ReplicatedInternals.commandReader(clients.system()).andThen(String::valueOf);
+    kit.words = clients.commandsInWords();
     return kit;
   }
 
@@ -352,8 +352,10 @@ public final class RaftTestKit {
   public RaftTestKit toleratingLossyStates() {
     ReplicatedClients clients = ReplicatedClients.required(replicated);
     RaftTestKit copy = copy();
-    copy.newStateMachine =
-        member -> ReplicatedInternals.tolerantStateMachine(clients.definition(), clients.system());
+    ReplicatedClients tolerant =
+        new ReplicatedClients(clients.definition(), clients.system(), true);
+    copy.replicated = tolerant;
+    copy.newStateMachine = member -> tolerant.newStateMachine();
     return copy;
   }
 

@@ -6,6 +6,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.replicated.ReplicatedRef;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Creates the state machines and handles of a replicated state in a simulation.
  *
  * @param system provides the serializers and the default timeout. No member runs in it
+ * @param isTolerant whether a state may come back changed from its serializer
  */
-public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system) {
+public record ReplicatedClients(
+    Replicated<?> definition, ActorSystem<?> system, boolean isTolerant) {
 
   private static final Config LOCAL =
       ConfigFactory.parseString(
@@ -32,6 +35,10 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
 
   /** The actor system that all tests share. It opens no port, and does not keep the JVM alive. */
   private static @Nullable ActorSystem<?> shared;
+
+  public ReplicatedClients(Replicated<?> definition, ActorSystem<?> system) {
+    this(definition, system, false);
+  }
 
   /** Creates an instance that uses the serializers of the test's {@code application.conf}. */
   public static synchronized ReplicatedClients of(Replicated<?> definition) {
@@ -60,7 +67,14 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
   }
 
   public StateMachine newStateMachine() {
-    return ReplicatedInternals.checkedStateMachine(definition, system);
+    return isTolerant
+        ? ReplicatedInternals.tolerantStateMachine(definition, system)
+        : ReplicatedInternals.checkedStateMachine(definition, system);
+  }
+
+  /** Returns a function that describes a serialized command by its {@code toString}. */
+  public Function<byte[], String> commandsInWords() {
+    return ReplicatedInternals.commandReader(system).andThen(String::valueOf);
   }
 
   public ReplicatedRef<?> newRef(SimulatedGroup member) {

@@ -132,11 +132,24 @@ public final class Workload {
     words = inWords;
   }
 
+  /** Adds a function for the commands that the present one cannot describe. */
+  public void describeOthersBy(Function<byte[], String> inWords) {
+    Function<byte[], String> present = words;
+    words =
+        command -> {
+          try {
+            return present.apply(command);
+          } catch (RuntimeException unreadable) {
+            return inWords.apply(command);
+          }
+        };
+  }
+
   /**
    * Describes the application's command in a payload. Returns an empty string if the payload
    * contains no such command.
    */
-  String describe(LogEntry.Kind kind, byte[] payload) {
+  public String describe(LogEntry.Kind kind, byte[] payload) {
     byte[] numbered = application ? numberedCommand(kind, payload) : new byte[0];
     return numbered.length < Long.BYTES
         ? ""
@@ -210,6 +223,11 @@ public final class Workload {
     upgraded.put(member, newStateMachine);
   }
 
+  /** Returns whether a member has been given another state machine of the application. */
+  public boolean hasUpgrades() {
+    return !upgraded.isEmpty();
+  }
+
   SimulatedState newState(NodeId member) {
     SimulatedState state =
         ofMembers == null
@@ -218,6 +236,9 @@ public final class Workload {
     Supplier<? extends StateMachine> other = upgraded.get(member);
     if (other != null && state instanceof ApplicationState usual) {
       state = usual.with(other.get());
+    }
+    if (state instanceof ApplicationState own && own.isReplicated()) {
+      own.describeCommandsBy(this::describeCommand);
     }
     known.merge(member, state.version(), Math::max);
     return state;

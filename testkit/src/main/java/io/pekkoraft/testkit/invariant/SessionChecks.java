@@ -62,7 +62,8 @@ public final class SessionChecks {
   private void checkTable(SimulatedMember node, LogEntry entry, ProtocolState own) {
     // When an operator has a command skipped, the members learn of it at different times, so their
     // stored replies can differ. Sessions are therefore compared only until the first skip.
-    if (invariants.commits().skips().isEmpty()) {
+    // The same holds once two builds have written one reply differently.
+    if (invariants.commits().skips().isEmpty() && !invariants.states().haveResultsVaried()) {
       long hash = hash(own);
       Long first = tables.putIfAbsent(entry.index(), hash);
       invariants.check(

@@ -12,6 +12,7 @@ import io.pekkoraft.testkit.safety.CommitSafety;
 import io.pekkoraft.testkit.safety.StateSafety;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.BytesText;
+import io.pekkoraft.testkit.workload.ReplicatedBytes;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,11 +66,22 @@ public final class StateChecks {
     final long hash;
     @Nullable String state;
 
+    /** The state, if it is a replicated one and was compared. */
+    @Nullable ReplicatedBytes value;
+
+    /** The results of other builds, which have other bytes but mean the same. */
+    List<byte[]> equalResults = List.of();
+
     First(Boot by, byte[] result, boolean compared, long hash) {
       this.by = by;
       this.result = result;
       this.compared = compared;
       this.hash = hash;
+    }
+
+    boolean hasResult(byte[] other) {
+      return Arrays.equals(result, other)
+          || equalResults.stream().anyMatch(equal -> Arrays.equals(equal, other));
     }
   }
 
@@ -99,6 +112,7 @@ public final class StateChecks {
   private final long[] applied;
 
   private final Boot[] starts;
+  private boolean haveResultsVaried;
 
   StateChecks(Simulator simulation, Invariants invariants, CommitChecks commits) {
     this.simulation = simulation;
@@ -126,6 +140,11 @@ public final class StateChecks {
 
   long appliedIndex(SimulatedMember node) {
     return applied[node.index()];
+  }
+
+  /** Returns whether two builds have written the same result with different bytes. */
+  boolean haveResultsVaried() {
+    return haveResultsVaried;
   }
 
   long handedIndex(SimulatedMember node) {
@@ -218,22 +237,58 @@ public final class StateChecks {
       add(node, entry.index(), result, compared, state);
       return;
     }
-    Boot now = starts[node.index()];
-    safety.sameResult(
-        node,
-        first.result,
-        result,
-        () ->
-            differs(entry, first, node, "result")
-                + BytesText.difference(
-                    label(first.by, now), first.result, label(now, first.by), result));
+    if (!Arrays.equals(first.result, result) && isResultOfOtherBuild(first, result, state)) {
+      first.equalResults = Stream.concat(first.equalResults.stream(), Stream.of(result)).toList();
+      haveResultsVaried = true;
+    } else {
+      safety.sameResult(
+          node,
+          first.result,
+          result,
+          () -> differs(entry, first, node, state, "result") + lines(first, node, state, result));
+    }
     if (compared) {
       safety.sameState(
           node,
           first.hash,
-          state.hash(),
-          () -> differs(entry, first, node, "state") + lines(first, node, state));
+          comparedHash(first, state),
+          () -> differs(entry, first, node, state, "state") + lines(first, node, state));
     }
+  }
+
+  private static @Nullable ReplicatedBytes valueOf(SimulatedState state) {
+    return state instanceof ApplicationState own ? ReplicatedBytes.ofState(own.machine()) : null;
+  }
+
+  private static boolean hasView(SimulatedState state) {
+    return state instanceof ApplicationState own && own.hasView();
+  }
+
+  /** Returns the state's hash, or that of the first member if only their builds differ. */
+  private long comparedHash(First first, SimulatedState state) {
+    long hash = state.hash();
+    if (hash == first.hash || !simulation.workload().hasUpgrades() || hasView(state)) {
+      return hash;
+    }
+    ReplicatedBytes own = valueOf(state);
+    return own != null && first.value != null && own.agreesWith(first.value) ? first.hash : hash;
+  }
+
+  /** Another build may order the fields of a reply differently, or reword a refusal. */
+  private boolean isResultOfOtherBuild(First first, byte[] result, SimulatedState state) {
+    if (!simulation.workload().hasUpgrades()
+        || !(state instanceof ApplicationState application)
+        || !application.isReplicated()
+        || !ReplicatedBytes.haveSameDigest(application.machine(), first.result, result)) {
+      return false;
+    }
+    ReplicatedBytes expected = replyIn(first.result, first.value);
+    ReplicatedBytes own = replyIn(result, valueOf(state));
+    return expected == null || own == null || own.agreesWith(expected);
+  }
+
+  private static @Nullable ReplicatedBytes replyIn(byte[] result, @Nullable ReplicatedBytes state) {
+    return state == null ? null : state.replyIn(result);
   }
 
   private @Nullable First firstAt(SimulatedMember node, long index) {
@@ -249,7 +304,8 @@ public final class StateChecks {
     First first =
         new First(starts[node.index()], kept(result), compared, compared ? state.hash() : 0);
     if (compared && simulation.workload().runsApplication()) {
-      first.state = state.describe();
+      first.value = valueOf(state);
+      first.state = first.value == null || hasView(state) ? state.describe() : null;
     }
     Set<Long> without = skips.early(node, index);
     if (!without.isEmpty()) {
@@ -263,6 +319,9 @@ public final class StateChecks {
     First old = index > KEPT_IN_WORDS ? firsts.get((int) index - 1 - KEPT_IN_WORDS) : null;
     if (old != null) {
       old.state = null;
+      if (old.value != null) {
+        old.value.forget();
+      }
     }
   }
 
@@ -312,7 +371,7 @@ public final class StateChecks {
       safety.snapshotState(
           node,
           first.hash,
-          state.hash(),
+          comparedHash(first, state),
           () ->
               "the state of %s differs from that of %s at that index; %s%s"
                   .formatted(now, before(first.by, now), from.get(), lines(first, node, state)));
@@ -321,9 +380,9 @@ public final class StateChecks {
 
   boolean isResult(long index, byte[] result) {
     First first = index > firsts.size() ? null : firsts.get((int) index - 1);
-    return (first != null && Arrays.equals(first.result, result))
+    return (first != null && first.hasResult(result))
         || early.getOrDefault(index, Map.of()).values().stream()
-            .anyMatch(other -> Arrays.equals(other.result, result));
+            .anyMatch(other -> other.hasResult(result));
   }
 
   /**
@@ -341,7 +400,8 @@ public final class StateChecks {
             .anyMatch(other -> other.hash == hash);
   }
 
-  private String differs(LogEntry entry, First first, SimulatedMember node, String what) {
+  private String differs(
+      LogEntry entry, First first, SimulatedMember node, SimulatedState state, String what) {
     Boot now = starts[node.index()];
     return "at index %d the %s of %s differs from that of %s, after %s"
         .formatted(
@@ -349,7 +409,15 @@ public final class StateChecks {
             what,
             now,
             before(first.by, now),
-            simulation.workload().runsApplication() ? ApplicationState.describe(entry) : entry);
+            state instanceof ApplicationState own ? describe(entry, own) : entry);
+  }
+
+  private String describe(LogEntry entry, ApplicationState state) {
+    String inSession =
+        entry.kind() == LogEntry.Kind.SESSION
+            ? simulation.workload().describe(entry.kind(), entry.payload())
+            : "";
+    return inSession.isEmpty() ? state.describe(entry) : "command " + inSession;
   }
 
   /**
@@ -372,8 +440,21 @@ public final class StateChecks {
     return boot.member + (boot.number < other.number ? " before: " : " now:    ");
   }
 
+  private String lines(First first, SimulatedMember node, SimulatedState state, byte[] result) {
+    Boot now = starts[node.index()];
+    ReplicatedBytes expected = replyIn(first.result, first.value);
+    ReplicatedBytes own = replyIn(result, valueOf(state));
+    return expected == null || own == null
+        ? BytesText.difference(label(first.by, now), first.result, label(now, first.by), result)
+        : expected.difference(label(first.by, now), label(now, first.by), own);
+  }
+
   private String lines(First first, SimulatedMember node, SimulatedState state) {
     Boot now = starts[node.index()];
+    ReplicatedBytes own = hasView(state) ? null : valueOf(state);
+    if (own != null && first.value != null) {
+      return first.value.difference(label(first.by, now), label(now, first.by), own);
+    }
     String one = first.state == null ? "hash " + Long.toHexString(first.hash) : first.state;
     return "\n    "
         + label(first.by, now)

@@ -7,6 +7,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.ProtocolState;
 import io.pekkoraft.testkit.engine.Checks;
 import io.pekkoraft.testkit.engine.SimulatedMember;
+import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import org.jspecify.annotations.Nullable;
 
@@ -54,13 +55,20 @@ final class StateMachineChecks implements Checks.OfStateMachine {
     if (entry.kind() == LogEntry.Kind.COMMAND && called == null) {
       invariants.states().skipped(node, entry);
     }
+    // Sessions keep the replies, so their check would report a changed handler without naming it.
+    boolean isStateFirst = state instanceof ApplicationState user && user.isReplicated();
+    if (isStateFirst) {
+      invariants.states().applied(node, entry, result, state);
+    }
     if (entry.kind() == LogEntry.Kind.SESSION) {
       invariants.sessions().applied(node, entry, called, own);
       timers.applied(node, entry);
       invariants.effects().applied(node, entry);
       invariants.versions().applied(node, entry);
     }
-    invariants.states().applied(node, entry, result, state);
+    if (!isStateFirst) {
+      invariants.states().applied(node, entry, result, state);
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.replicated.ReplicatedInternals;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,6 +27,7 @@ public final class ApplicationState implements SimulatedState {
   private final int comparedEvery;
   private @Nullable LogEntry newest;
   private long restoredIndex;
+  private Function<byte[], String> words = BytesText::of;
 
   /**
    * @param view returns the value to compare instead of the snapshot bytes; may be null
@@ -52,9 +54,22 @@ public final class ApplicationState implements SimulatedState {
     return Arrays.copyOfRange(entry.payload(), Long.BYTES, entry.payload().length);
   }
 
-  public static String describe(LogEntry entry) {
+  public boolean isReplicated() {
+    return ReplicatedInternals.codecOf(machine) != null;
+  }
+
+  /** Returns whether the test supplies the value by which states are compared. */
+  public boolean hasView() {
+    return view != null;
+  }
+
+  public void describeCommandsBy(Function<byte[], String> inWords) {
+    words = inWords;
+  }
+
+  public String describe(LogEntry entry) {
     return entry.kind() == LogEntry.Kind.COMMAND
-        ? "command " + BytesText.of(commandOf(entry))
+        ? "command " + words.apply(commandOf(entry))
         : "an entry of the protocol's own";
   }
 
