@@ -5,6 +5,8 @@ import io.pekkoraft.testkit.Operation;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.invariant.Invariants;
+import io.pekkoraft.testkit.workload.ReplicatedBytes;
+import io.pekkoraft.testkit.workload.SimulatedState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +136,7 @@ public final class Recovery {
     long hash = 0;
     long stateHash = 0;
     boolean first = true;
-    boolean compared = false;
+    SimulatedState compared = null;
     for (SimulatedMember node : simulation.nodes()) {
       if (node.isOut() || !simulation.isMember(node)) {
         continue;
@@ -151,15 +153,21 @@ public final class Recovery {
         first = false;
         continue;
       }
-      long nodeStateHash = node.running().state().hash();
-      if (compared && nodeStateHash != stateHash) {
+      SimulatedState state = node.running().state();
+      long nodeStateHash = state.hash();
+      if (compared != null && nodeStateHash != stateHash && !differOnlyInBuild(compared, state)) {
         return false;
       }
-      compared = true;
+      compared = state;
       stateHash = nodeStateHash;
       first = false;
     }
     return true;
+  }
+
+  private boolean differOnlyInBuild(SimulatedState one, SimulatedState other) {
+    return simulation.workload().hasUpgrades()
+        && ReplicatedBytes.agree(ReplicatedBytes.ofState(one), other);
   }
 
   private boolean holdsAll(SimulatedMember node, long last) {

@@ -256,22 +256,14 @@ public final class StateChecks {
     }
   }
 
-  private static @Nullable ReplicatedBytes valueOf(SimulatedState state) {
-    return state instanceof ApplicationState own ? ReplicatedBytes.ofState(own.machine()) : null;
-  }
-
-  private static boolean hasView(SimulatedState state) {
-    return state instanceof ApplicationState own && own.hasView();
-  }
-
   /** Returns the state's hash, or that of the first member if only their builds differ. */
   private long comparedHash(First first, SimulatedState state) {
     long hash = state.hash();
-    if (hash == first.hash || !simulation.workload().hasUpgrades() || hasView(state)) {
-      return hash;
-    }
-    ReplicatedBytes own = valueOf(state);
-    return own != null && first.value != null && own.agreesWith(first.value) ? first.hash : hash;
+    boolean isOfOtherBuild =
+        hash != first.hash
+            && simulation.workload().hasUpgrades()
+            && ReplicatedBytes.agree(first.value, state);
+    return isOfOtherBuild ? first.hash : hash;
   }
 
   /** Another build may order the fields of a reply differently, or reword a refusal. */
@@ -283,7 +275,7 @@ public final class StateChecks {
       return false;
     }
     ReplicatedBytes expected = replyIn(first.result, first.value);
-    ReplicatedBytes own = replyIn(result, valueOf(state));
+    ReplicatedBytes own = replyIn(result, ReplicatedBytes.ofState(state));
     return expected == null || own == null || own.agreesWith(expected);
   }
 
@@ -304,8 +296,8 @@ public final class StateChecks {
     First first =
         new First(starts[node.index()], kept(result), compared, compared ? state.hash() : 0);
     if (compared && simulation.workload().runsApplication()) {
-      first.value = valueOf(state);
-      first.state = first.value == null || hasView(state) ? state.describe() : null;
+      first.value = ReplicatedBytes.ofState(state);
+      first.state = first.value == null || state.hasView() ? state.describe() : null;
     }
     Set<Long> without = skips.early(node, index);
     if (!without.isEmpty()) {
@@ -443,7 +435,7 @@ public final class StateChecks {
   private String lines(First first, SimulatedMember node, SimulatedState state, byte[] result) {
     Boot now = starts[node.index()];
     ReplicatedBytes expected = replyIn(first.result, first.value);
-    ReplicatedBytes own = replyIn(result, valueOf(state));
+    ReplicatedBytes own = replyIn(result, ReplicatedBytes.ofState(state));
     return expected == null || own == null
         ? BytesText.difference(label(first.by, now), first.result, label(now, first.by), result)
         : expected.difference(label(first.by, now), label(now, first.by), own);
@@ -451,7 +443,7 @@ public final class StateChecks {
 
   private String lines(First first, SimulatedMember node, SimulatedState state) {
     Boot now = starts[node.index()];
-    ReplicatedBytes own = hasView(state) ? null : valueOf(state);
+    ReplicatedBytes own = state.hasView() ? null : ReplicatedBytes.ofState(state);
     if (own != null && first.value != null) {
       return first.value.difference(label(first.by, now), label(now, first.by), own);
     }

@@ -58,7 +58,7 @@ public final class ApplicationState implements SimulatedState {
     return ReplicatedInternals.codecOf(machine) != null;
   }
 
-  /** Returns whether the test supplies the value by which states are compared. */
+  @Override
   public boolean hasView() {
     return view != null;
   }

@@ -28,8 +28,18 @@ public final class ReplicatedBytes {
     this.bytes = bytes;
   }
 
-  /** Returns the present state, or null if the machine runs no replicated state. */
-  public static @Nullable ReplicatedBytes ofState(StateMachine machine) {
+  /** Returns the present state, or null if it is no replicated state. */
+  public static @Nullable ReplicatedBytes ofState(SimulatedState state) {
+    return state instanceof ApplicationState application ? ofState(application.machine()) : null;
+  }
+
+  /** Like {@link #agreesWith}, for states. Returns false if the test compares them by a view. */
+  public static boolean agree(@Nullable ReplicatedBytes one, SimulatedState other) {
+    ReplicatedBytes value = other.hasView() ? null : ofState(other);
+    return one != null && value != null && one.agreesWith(value);
+  }
+
+  private static @Nullable ReplicatedBytes ofState(StateMachine machine) {
     Codec<Object> codec = ReplicatedInternals.codecOf(machine);
     return codec == null
         ? null

@@ -64,6 +64,11 @@ public interface SimulatedState {
     return true;
   }
 
+  /** Returns whether the test supplies the value by which states are compared. */
+  default boolean hasView() {
+    return false;
+  }
+
   /** Returns a hash that is equal on all members that have applied the same entries. */
   long hash();
 
