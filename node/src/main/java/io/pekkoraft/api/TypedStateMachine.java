@@ -61,8 +61,10 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
     } catch (Throwable e) {
       rethrowIfProcessSpecific(e);
       LOG.warn(
-          "the command at index {} cannot be read, and is passed over. Take a snapshot on every"
-              + " member before you upgrade the codec, or the members may diverge: {}",
+          "the command at index {} cannot be read, and is passed over. If another member has"
+              + " applied it with a newer codec, go on with the rollout, although results differ,"
+              + " and request no snapshot. If all members have passed over it, take a snapshot on"
+              + " every member before you upgrade the codec, or the members may diverge: {}",
           context.index(),
           Printable.of(e));
       ApplicationErrors.report("a command cannot be decoded", e);

@@ -38,8 +38,11 @@ public final class ResultHashes {
       ", "
           + StatusPhrases.OUTVOTED
           + ". It neither leads nor answers reads. Keep its data directory, which may have the only"
-          + " right state. If you have just changed the state machine, stop the rollout and go back"
-          + " to the earlier code (docs/state-machines.md, \"Members that differ\")";
+          + " right state";
+
+  /** A member compares its results only with a leader, so it does not see a follower's repair. */
+  private static final String REMAINS =
+      ". If all members run the earlier build again, restart this member to clear this report";
 
   /**
    * The cumulative hashes. The array grows on demand up to {@link #KEPT} elements, so that a group
@@ -287,14 +290,14 @@ public final class ResultHashes {
   /** Describes the divergence, or returns an empty string if there is none. */
   public String trouble() {
     if (verdict == null) {
-      return differsAt == 0 ? "" : describe(differsAt, String.valueOf(differsFrom));
+      return differsAt == 0 ? "" : describe(differsAt, String.valueOf(differsFrom), REMAINS);
     }
     String other = outvotedBy().stream().findFirst().map(NodeId::value).orElse("another member");
-    return describe(verdict.index(), other) + CONSEQUENCE;
+    return describe(verdict.index(), other, CONSEQUENCE);
   }
 
-  private static String describe(long index, String other) {
-    return "from entry %d on, this member's state machine has produced other results than that of %s"
-        .formatted(index, other);
+  private static String describe(long index, String other, String consequence) {
+    return "from entry %d on, this member's state machine has produced other results than that of %s%s. %s"
+        .formatted(index, other, consequence, ChangedBuild.RESULTS_DIFFER);
   }
 }

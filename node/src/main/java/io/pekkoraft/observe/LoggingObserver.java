@@ -6,6 +6,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.ChangedBuild;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
@@ -167,8 +168,8 @@ public final class LoggingObserver implements NodeObserver {
   public void resultsDiffer(long index, NodeId other) {
     report(
         Level.ERROR,
-        "the command at index %d had a different result here than on %s: the states may differ from there on. Either the state machine is not deterministic, or the members run different code. If you have just changed a handler, stop the rollout, go back, and make the change in a new version (fromVersion). Empty no data directory until you know which state is right (docs/state-machines.md, \"Members that differ\")"
-            .formatted(index, other));
+        "the command at index %d had a different result here than on %s: the states may differ from there on. %s"
+            .formatted(index, other, ChangedBuild.RESULTS_DIFFER));
   }
 
   @Override

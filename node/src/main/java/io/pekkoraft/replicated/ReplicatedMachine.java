@@ -7,6 +7,7 @@ import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.Printable;
 import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import java.io.DataInputStream;
@@ -266,11 +267,8 @@ final class ReplicatedMachine<S>
   }
 
   private static RuntimeException differsFromSender(String what, @Nullable Throwable cause) {
-    return new IllegalStateException(
-        "This member lacks code or configuration that the sender of a command had. Restart it with"
-            + " the sender's code and configuration. Register the handlers of new commands after"
-            + " calling Handlers.fromVersion. On this member, "
-            + what,
+    return new UnreadableCommandException(
+        "this member lacks code or configuration that the sender of the command had: " + what,
         cause);
   }
 

@@ -155,8 +155,8 @@ public interface NodeObserver {
   default void versionInForce(int version) {}
 
   /**
-   * Called when a command had a different result on another member, which means that one of the two
-   * state machines is not deterministic. Both members report it.
+   * Called when a command had a different result on another member, which means that the two run
+   * different code, or that it is not deterministic. Both members report it.
    *
    * @param index the index of the first command whose results differ. Only the results that both
    *     members still keep are compared

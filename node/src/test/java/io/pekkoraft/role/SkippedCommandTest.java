@@ -13,9 +13,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.layout.Limits;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.LocalFailure;
+import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
@@ -149,6 +151,38 @@ class SkippedCommandTest {
     List<String> reasons = new ArrayList<>();
     node.deliver(new NodeCommand.GetStatus(status -> reasons.add(status.reason())));
     assertThat(reasons.get(0)).contains("do not skip it").doesNotContain("RaftGroup.skip");
+  }
+
+  private static String reasonAfter(long index, Throwable failure) {
+    RoleUnderTest node = applying();
+    node.deliver(new NodeCommand.StateMachineFailed(index, failure));
+    List<String> reasons = new ArrayList<>();
+    node.deliver(new NodeCommand.GetStatus(status -> reasons.add(status.reason())));
+    return reasons.get(0);
+  }
+
+  @Test
+  void the_status_advises_the_rollout_and_no_skip_for_an_unreadable_command_or_state() {
+    assertThat(reasonAfter(1, new UnreadableCommandException("no such constant", null)))
+        .contains("no such constant; if you have just changed the code", "go on with the rollout")
+        .contains("Do not skip")
+        .doesNotContain("RaftGroup.skip");
+    assertThat(reasonAfter(0, new IOException("no such constant")))
+        .contains("cannot restore its state", "go on with the rollout")
+        .doesNotContain("skip");
+  }
+
+  @Test
+  void the_status_offers_a_skip_only_for_a_command_that_no_build_can_apply() {
+    assertThat(reasonAfter(1, new IllegalStateException("a bug")))
+        .containsSubsequence("go on with the rollout", "If no build can apply", "RaftGroup.skip");
+  }
+
+  @Test
+  void a_long_cause_leaves_room_for_the_advice_in_a_reason_that_goes_to_another_process() {
+    assertThat(reasonAfter(1, new IllegalStateException("CONSTANT, ".repeat(500))))
+        .endsWith("poisoned-command.md)")
+        .hasSizeLessThanOrEqualTo(Limits.MAX_REASON_BYTES / 3);
   }
 
   private static final class StoreFull extends IOException implements LocalFailure {

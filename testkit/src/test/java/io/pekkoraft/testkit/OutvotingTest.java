@@ -7,6 +7,7 @@ import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.StatusPhrases;
+import io.pekkoraft.machine.ChangedBuild;
 import io.pekkoraft.machine.ResultHashes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -222,7 +223,9 @@ class OutvotingTest {
 
     compareStates(0, 1, 2);
 
-    assertThat(cluster.status(b).reason()).endsWith("other results than that of " + a);
+    assertThat(cluster.status(b).reason())
+        .contains("other results than that of " + a + ". ")
+        .endsWith(ChangedBuild.RESULTS_DIFFER);
   }
 
   private void lead(String member) {

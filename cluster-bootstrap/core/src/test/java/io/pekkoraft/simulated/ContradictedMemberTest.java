@@ -303,6 +303,8 @@ final class ContradictedMemberTest {
     lead("a");
     rollOut("b");
     assertThat(counts()).containsExactly(OUT, "10", "10");
+    assertThat(RaftHealth.of(group.status("a")).reason())
+        .contains("go back to the earlier build on all members", "the new build has the majority");
     writeOthers(order.equals("a,b,c") ? 4200 : 0, 1);
     snapshot("a");
 
@@ -312,6 +314,13 @@ final class ContradictedMemberTest {
     }
 
     assertThat(counts()).containsExactly("1", "1", "1");
+    for (String id : group.cluster.names()) {
+      if (group.status(id).reason().contains("restart this member to clear this report")) {
+        restart(id);
+      }
+    }
+    assertThat(group.cluster.names())
+        .allSatisfy(id -> assertThat(group.status(id).reason()).isEmpty());
   }
 
   private void useDatabases() {

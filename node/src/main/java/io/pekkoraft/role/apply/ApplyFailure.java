@@ -4,12 +4,14 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.ChangedBuild;
 import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.StoreNotOpenedException;
 import io.pekkoraft.machine.UnknownVersionException;
 import io.pekkoraft.machine.UnprovenStoreException;
+import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.role.context.NodeContext;
@@ -34,6 +36,12 @@ final class ApplyFailure {
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
   private static final int MAX_DOUBLINGS = 10;
+
+  /**
+   * A reason is cut off at 1,365 characters when it goes to another process, and the advice follows
+   * the cause. A serializer's message can be longer than that. The log has the whole exception.
+   */
+  private static final int MAX_CAUSE_AND_ADVICE_CHARS = 1150;
 
   private static final String LOCAL_ADVICE =
       "free some space on this member's disk or repair the disk, and restart the member. The"
@@ -203,14 +211,19 @@ final class ApplyFailure {
       awaitsStateAt = Math.max(1, index);
     }
     String how = index == base ? "the state machine cannot restore its state at that entry: " : "";
+    boolean explainsItself =
+        needsOperator
+            || cause instanceof StoreNotOpenedException
+            || cause instanceof UnreadableCommandException;
+    String what = explainsItself ? String.valueOf(cause.getMessage()) : how + cause;
+    String advice = advice(cause, index == base);
+    int room = MAX_CAUSE_AND_ADVICE_CHARS - advice.length();
     stop(
         new StoppedApplying(
             index,
             node.state().log().hashAt(index),
-            needsOperator || cause instanceof StoreNotOpenedException
-                ? String.valueOf(cause.getMessage())
-                : how + cause,
-            advice(cause, index == base)),
+            what.length() > room ? what.substring(0, room) + "..." : what,
+            advice),
         cause);
   }
 
@@ -241,11 +254,17 @@ final class ApplyFailure {
               + " bin/raft recover on the data directory that belongs to this store"
           : "this member waits for a snapshot from another member";
     }
-    return wasRestoring
-        ? "restart this member with a state machine that can restore that state"
-        : "restart the members with a state machine that can apply this command, or skip it"
-            + " on all of them: pass the index and the hash to RaftGroup.skip or POST /skip"
-            + " (docs/operations/poisoned-command.md)";
+    if (wasRestoring) {
+      return ChangedBuild.STOPPED
+          + ". Otherwise restart this member with a state machine that can restore that state";
+    }
+    if (cause instanceof UnreadableCommandException) {
+      return ChangedBuild.STOPPED + ". Do not skip the command, which may have been confirmed";
+    }
+    return ChangedBuild.STOPPED
+        + ". If no build can apply this command, correct the state machine, or skip the command on"
+        + " all members: pass the index and the hash to RaftGroup.skip or POST /skip"
+        + " (docs/operations/poisoned-command.md)";
   }
 
   /**

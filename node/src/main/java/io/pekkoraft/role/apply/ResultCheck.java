@@ -2,6 +2,7 @@ package io.pekkoraft.role.apply;
 
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.ChangedBuild;
 import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Feature;
@@ -103,9 +104,10 @@ public final class ResultCheck {
       resume(verdict);
       node.observer()
           .alarm(
-              "the state machine's store has a result that a majority has contradicted. If the"
-                  + " majority is right, stop this member, move the store aside, and start the"
-                  + " member with an empty store and an empty data directory");
+              "the state machine's store has a result that a majority has contradicted. "
+                  + ChangedBuild.RESULTS_DIFFER
+                  + ". If the majority is right, stop this member, move the store aside, and start"
+                  + " the member with an empty store and an empty data directory");
     }
   }
 
