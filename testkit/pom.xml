@@ -44,6 +44,13 @@
       <artifactId>junit-platform-launcher</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <!-- For the shapes of the types that Compatibility records. It is only loaded in a project that serializes with Jackson. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- Other stores than ours, to show that a configuration is all they need. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>

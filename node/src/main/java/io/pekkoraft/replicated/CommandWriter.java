@@ -10,7 +10,7 @@ record CommandWriter(Handlers<?> handlers, SerializedValues values) {
    * @throws IllegalArgumentException if the command has no handler, or cannot be read back
    */
   byte[] write(Object command) {
-    int version = handlers.versionNeededBy(command);
+    int version = handlers.versionNeededBy(command.getClass());
     if (version == 0) {
       throw new IllegalArgumentException(
           "the command %s has no handler; add one with onCommand"

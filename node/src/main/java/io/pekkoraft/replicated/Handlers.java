@@ -137,10 +137,10 @@ public final class Handlers<S> {
    * no handler. If an earlier version has a handler for an interface of the command, that version
    * does not count, because its members may lack the command's class.
    */
-  int versionNeededBy(Object command) {
+  int versionNeededBy(Class<?> command) {
     Entry<S, ?> found = null;
     for (Entry<S, ?> entry : commands) {
-      if (entry.type().isInstance(command) && (found == null || isNarrower(entry, found))) {
+      if (entry.type().isAssignableFrom(command) && (found == null || isNarrower(entry, found))) {
         found = entry;
       }
     }

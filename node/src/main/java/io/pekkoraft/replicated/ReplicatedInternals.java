@@ -95,6 +95,25 @@ public final class ReplicatedInternals {
     return definition.handlers().commandTypes();
   }
 
+  /** Returns the first version that has a handler for the class, or 0 if there is none. */
+  public static int versionNeededBy(Replicated<?> definition, Class<?> command) {
+    return definition.handlers().versionNeededBy(command);
+  }
+
+  /** Turns a serialized value into a command that no version refuses as too early. */
+  public static byte[] commandWith(byte[] value) {
+    return RequestLayout.command(1, value);
+  }
+
+  /** Returns the serialized reply in a result, or null if the handler has refused or failed. */
+  public static byte @Nullable [] replyIn(byte[] result) {
+    return ReplyLayout.isReplied(result) ? ReplyLayout.value(result) : null;
+  }
+
+  public static boolean isRefusal(byte[] result) {
+    return ReplyLayout.isRefused(result);
+  }
+
   /** Returns the types of the queries that have a handler. */
   public static List<Class<?>> queryTypes(Replicated<?> definition) {
     return definition.handlers().queryTypes();

@@ -4,14 +4,11 @@ import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.layout.SessionEntry;
-import io.pekkoraft.layout.SessionRequest;
-import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ProtocolState;
 import io.pekkoraft.machine.SessionSnapshot;
-import io.pekkoraft.machine.Witness;
 import io.pekkoraft.testkit.workload.BytesText;
 import io.pekkoraft.testkit.workload.OtherProcess;
+import io.pekkoraft.testkit.workload.StandaloneLog;
 import io.pekkoraft.testkit.workload.StateMachineFailure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -64,8 +61,6 @@ import org.apache.pekko.annotation.InternalApi;
 public final class Determinism {
   private static final int RESTORES = 8;
   private static final long CLOCKS_MOVE_NANOS = 3_000_000;
-  private static final long SECOND = 1_000_000_000;
-  private static final byte[] NOTHING = {};
 
   private final Supplier<? extends StateMachine> newStateMachine;
   private final List<byte[]> commands;
@@ -295,7 +290,12 @@ public final class Determinism {
 
   private byte[] apply(StateMachine machine, int i, String where) {
     byte[] command = commands.get(i).clone();
-    byte[] result = watch(i, "apply", where, () -> applied(machine, i, command));
+    byte[] result =
+        watch(
+            i,
+            "apply",
+            where,
+            () -> StandaloneLog.apply(protocolState(machine), machine, i, command));
     if (!Arrays.equals(command, commands.get(i))) {
       throw violation(i, "apply changed the bytes of its command to " + BytesText.of(command));
     }
@@ -304,32 +304,6 @@ public final class Determinism {
 
   private ProtocolState protocolState(StateMachine machine) {
     return protocolState.computeIfAbsent(machine, first -> new ProtocolState());
-  }
-
-  /** Applies a command whose time is one second after that of the previous command. */
-  private byte[] applied(StateMachine machine, int i, byte[] command) {
-    byte[] payload =
-        SessionEntry.toPayload(new SessionRequest.Timed(command).toBytes(), (i + 1) * SECOND);
-    LogEntry entry = LogEntry.following(0, index(i), 1, LogEntry.Kind.SESSION, payload);
-    byte[][] result = new byte[1][];
-    var unused =
-        protocolState(machine)
-            .apply(
-                entry,
-                false,
-                new Witness() {
-                  @Override
-                  public byte[] apply(CommandContext context, LogEntry same) {
-                    result[0] = machine.apply(context, command);
-                    return NOTHING;
-                  }
-
-                  @Override
-                  public void timer(CommandContext context, String name) {
-                    machine.timer(context, name);
-                  }
-                });
-    return result[0];
   }
 
   private static byte[] written(ProtocolState state) {
@@ -348,14 +322,6 @@ public final class Determinism {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /**
-   * Returns the log index of a command. The indexes have gaps, as in a real log, where some entries
-   * are not commands.
-   */
-  private static long index(int i) {
-    return 2L + i + i / 7;
   }
 
   private byte[] state(StateMachine machine, int i) {

@@ -20,6 +20,7 @@ public final class KitOptions {
   public static final String SEEDS = "raft.seeds";
   public static final String FIRST_SEED = "raft.seed.first";
   public static final String SHRINK_SECONDS = "raft.shrink.seconds";
+  public static final String COMPATIBILITY = "raft.compatibility";
   private static final String PICTURE = "raft.picture";
   private static final String PICTURE_STEPS = "raft.picture.steps";
   private static final String SCENARIOS = "raft.scenarios";
@@ -30,6 +31,7 @@ public final class KitOptions {
           SEEDS,
           FIRST_SEED,
           SHRINK_SECONDS,
+          COMPATIBILITY,
           PICTURE,
           PICTURE_STEPS,
           SCENARIOS,

@@ -1,0 +1,120 @@
+package io.pekkoraft.testkit.compatibility;
+
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.replicated.Replicated;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of checking a build against the text of a recording.
+ *
+ * @param findings empty if the build is safe
+ * @param text the recording with what this build adds. It is only valid if the user accepts all
+ *     findings
+ * @param additions says what the recording lacks; empty if it is complete
+ */
+public record BuildVerdict(List<Incompatibility> findings, String text, List<String> additions) {
+
+  /**
+   * @param recorded the text of the file, or null if there is none yet
+   */
+  public static BuildVerdict of(
+      Replicated<?> definition,
+      List<?> examples,
+      @Nullable String recorded,
+      ActorSystem<?> system) {
+    return of(new ReplicatedBuild(definition, requireNonEmpty(examples), system), recorded);
+  }
+
+  /**
+   * @param recorded the text of the file, or null if there is none yet
+   */
+  public static BuildVerdict of(
+      Supplier<? extends StateMachine> newMachine,
+      List<byte[]> examples,
+      @Nullable String recorded) {
+    return of(new BytesBuild(newMachine, requireNonEmpty(examples)), recorded);
+  }
+
+  private static <T> List<T> requireNonEmpty(List<T> examples) {
+    if (examples.isEmpty()) {
+      throw new IllegalArgumentException(
+          "without examples nothing is checked: give commands that reach every branch of every"
+              + " handler");
+    }
+    return examples;
+  }
+
+  private static BuildVerdict of(CheckedBuild build, @Nullable String text) {
+    RecordedBuild recorded = text == null ? null : RecordingText.read(text);
+    int newest = build.newMachine().newestVersion();
+    List<RecordedRun> runs = new ArrayList<>(recorded == null ? List.of() : recorded.runs());
+    List<Incompatibility> findings = new ArrayList<>();
+    if (recorded != null) {
+      findings.addAll(changes(build, newest, recorded));
+    }
+    findings.addAll(build.missingExamples(runs));
+    if (findings.stream().anyMatch(finding -> finding.waiver() == null)) {
+      return new BuildVerdict(findings, "", List.of());
+    }
+
+    // No group is still at a version before the newest recorded one when it meets these examples.
+    List<String> additions = new ArrayList<>();
+    for (int version = recorded == null ? 1 : recorded.newestVersion();
+        version <= newest;
+        version++) {
+      List<RecordedValue> examples = build.examples(version);
+      RecordedRun last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+      boolean isNew = last == null || last.version() < version;
+      // An accepted change may alter the bytes, which the next check takes from the last run.
+      if (last == null || isNew || !findings.isEmpty() || !hasCommands(build, last, examples)) {
+        runs.add(build.run(version, examples));
+        additions.add(isNew ? "version " + version : "the present examples");
+      }
+    }
+    List<StoredType> types = build.types(runs);
+    String now = RecordingText.write(new RecordedBuild(build.group(), types, runs));
+    if (recorded != null
+        && !now.equals(
+            RecordingText.write(new RecordedBuild(build.group(), recorded.types(), runs)))) {
+      additions.add("the present types");
+    }
+    return new BuildVerdict(findings, now, additions);
+  }
+
+  private static boolean hasCommands(
+      CheckedBuild build, RecordedRun run, List<RecordedValue> examples) {
+    List<RecordedValue> commands = run.commands();
+    boolean areSame = commands.size() == examples.size();
+    for (int i = 0; areSame && i < commands.size(); i++) {
+      areSame = build.areSame(commands.get(i), examples.get(i));
+    }
+    return areSame;
+  }
+
+  private static List<Incompatibility> changes(
+      CheckedBuild build, int newest, RecordedBuild recorded) {
+    if (!recorded.group().equals(build.group())) {
+      return List.of(
+          Incompatibility.of(
+              "The group is named '%s', and the file is for '%s'."
+                  .formatted(build.group(), recorded.group()),
+              "Members would form a new group with the empty state, and leave the old data unused.",
+              "Keep the name, and give each definition a file of its own."));
+    }
+    if (newest < recorded.newestVersion()) {
+      return List.of(
+          Incompatibility.of(
+              "The newest version is %d, and the file has version %d."
+                  .formatted(newest, recorded.newestVersion()),
+              "Once that version is in force, a member with this build would apply nothing.",
+              "Keep the version. To undo it, add a further one that behaves as the old one did."));
+    }
+    List<Incompatibility> findings = new ArrayList<>(build.unreadableFor(recorded));
+    HistoryCheck.firstDifference(build, recorded).ifPresent(findings::add);
+    return findings;
+  }
+}

@@ -1,0 +1,80 @@
+package io.pekkoraft.testkit.compatibility;
+
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.ProtocolState;
+import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
+import io.pekkoraft.testkit.workload.StandaloneLog;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The code under test: a replicated state, or a state machine of the byte API. */
+interface CheckedBuild {
+
+  String group();
+
+  StateMachine newMachine();
+
+  /** Returns the user's examples that the version can apply. */
+  List<RecordedValue> examples(int version);
+
+  /** Returns the bytes that a log has for the command. */
+  byte[] inLog(RecordedValue command);
+
+  RecordedValue reply(byte[] result);
+
+  RecordedValue state(StateMachine machine);
+
+  /** Loads a state as from a snapshot, and writes it again. */
+  RecordedValue reloaded(int version, RecordedValue state);
+
+  /** Returns whether two values are the same, apart from the order of their sets and maps. */
+  boolean areSame(RecordedValue one, RecordedValue other);
+
+  /** Returns the types of the definition, and those that the runs contain. */
+  List<StoredType> types(List<RecordedRun> runs);
+
+  /**
+   * Returns what this build can write, but the recorded one cannot read or does not treat alike.
+   */
+  List<Incompatibility> unreadableFor(RecordedBuild recorded);
+
+  /** Names the classes of commands that neither the examples nor the earlier runs have. */
+  List<Incompatibility> missingExamples(List<RecordedRun> earlier);
+
+  /** Tells the user how to change what a command does. */
+  String howToChangeBehavior(int nextVersion);
+
+  /** Tells the user how to keep stored values readable. */
+  String howToStayReadable();
+
+  /** Applies commands to a new state machine, one by one. */
+  final class Replay {
+    private final CheckedBuild build;
+    private final StateMachine machine;
+    private final ProtocolState protocol = new ProtocolState();
+    private int applied;
+
+    Replay(CheckedBuild build, int version) {
+      this.build = build;
+      machine = build.newMachine();
+      StandaloneLog.useVersion(protocol, machine, version);
+    }
+
+    RecordedValue state() {
+      return build.state(machine);
+    }
+
+    Step apply(RecordedValue command) {
+      byte[] result = StandaloneLog.apply(protocol, machine, applied++, build.inLog(command));
+      return new Step(command, build.reply(result), state());
+    }
+  }
+
+  default RecordedRun run(int version, List<RecordedValue> commands) {
+    Replay replay = new Replay(this, version);
+    RecordedValue empty = replay.state();
+    List<Step> steps = new ArrayList<>();
+    commands.forEach(command -> steps.add(replay.apply(command)));
+    return new RecordedRun(version, empty, steps);
+  }
+}

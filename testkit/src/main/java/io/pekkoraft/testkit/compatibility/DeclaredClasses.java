@@ -1,0 +1,76 @@
+package io.pekkoraft.testkit.compatibility;
+
+import io.pekkoraft.replicated.Command;
+import io.pekkoraft.replicated.Replicated;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the classes that a definition declares, also those that no example reaches. */
+final class DeclaredClasses {
+
+  private DeclaredClasses() {}
+
+  static Class<?> of(Object value) {
+    return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+  }
+
+  /** Replaces a sealed type with its cases. An open interface stands for itself. */
+  static Stream<Class<?>> leaves(Class<?> type) {
+    if (!type.isSealed() || type.isEnum()) {
+      return Stream.of(type);
+    }
+    return Stream.concat(
+        isConcrete(type) ? Stream.of(type) : Stream.empty(),
+        Stream.of(type.getPermittedSubclasses()).flatMap(DeclaredClasses::leaves));
+  }
+
+  static Stream<Class<?>> concrete(Class<?> type) {
+    return leaves(type).filter(DeclaredClasses::isConcrete);
+  }
+
+  static boolean isConcrete(Class<?> type) {
+    return type.isEnum() || type.isArray() || !Modifier.isAbstract(type.getModifiers());
+  }
+
+  static Stream<Class<?>> repliesOf(Class<?> command) {
+    return arguments(command, Command.class).flatMap(DeclaredClasses::concrete);
+  }
+
+  static Stream<Class<?>> statesOf(Replicated<?> definition) {
+    return arguments(definition.getClass(), Replicated.class).flatMap(DeclaredClasses::concrete);
+  }
+
+  /** Returns the classes that a type gives as the first type argument to a generic supertype. */
+  private static Stream<Class<?>> arguments(Type type, Class<?> generic) {
+    if (type instanceof ParameterizedType parameterized) {
+      Class<?> raw = (Class<?>) parameterized.getRawType();
+      if (raw == generic) {
+        return named(parameterized.getActualTypeArguments()[0]);
+      }
+      // An interface in between, like StockCommand<R>, usually passes its only argument on.
+      boolean passesOn =
+          generic.isAssignableFrom(raw)
+              && raw.getTypeParameters().length == 1
+              && arguments(raw, generic).findAny().isEmpty();
+      return passesOn ? named(parameterized.getActualTypeArguments()[0]) : arguments(raw, generic);
+    }
+    Class<?> plain = (Class<?>) type;
+    return Stream.concat(
+            Stream.ofNullable(plain.getGenericSuperclass()),
+            Stream.of(plain.getGenericInterfaces()))
+        .flatMap(parent -> arguments(parent, generic));
+  }
+
+  private static Stream<Class<?>> named(Type argument) {
+    if (argument instanceof ParameterizedType parameterized) {
+      return named(
+          parameterized.getRawType() == Optional.class
+              ? parameterized.getActualTypeArguments()[0]
+              : parameterized.getRawType());
+    }
+    return argument instanceof Class<?> plain ? Stream.of(plain) : Stream.empty();
+  }
+}

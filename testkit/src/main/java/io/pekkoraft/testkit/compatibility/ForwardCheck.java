@@ -1,0 +1,151 @@
+package io.pekkoraft.testkit.compatibility;
+
+import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
+import io.pekkoraft.testkit.compatibility.ShapeComparison.AddedField;
+import io.pekkoraft.testkit.compatibility.StoredType.Role;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Checks that the recorded build of a replicated state can run beside the present one. It must be
+ * able to read all that the present build writes before a new version is in force.
+ */
+final class ForwardCheck {
+  private final ReplicatedBuild build;
+  private final StoredValues values;
+  private final RecordedBuild recorded;
+  private final int version;
+  private final List<Incompatibility> findings = new ArrayList<>();
+
+  /** The classes that have a finding, which explains why they are written differently. */
+  private final Set<String> changed = new HashSet<>();
+
+  ForwardCheck(ReplicatedBuild build, StoredValues values, RecordedBuild recorded) {
+    this.build = build;
+    this.values = values;
+    this.recorded = recorded;
+    version = recorded.newestVersion();
+  }
+
+  /** Returns one finding for each name, since several classes can contain one changed type. */
+  List<Incompatibility> findings() {
+    build.types(recorded.runs()).forEach(this::checkType);
+    RecordedRun last = recorded.lastRun();
+    Stream.concat(last.commands().stream(), last.states().stream()).forEach(this::checkBytes);
+    Set<Object> seen = new HashSet<>();
+    return findings.stream()
+        .filter(it -> seen.add(it.waiver() == null ? it.change() : it.waiver().name()))
+        .toList();
+  }
+
+  private void checkType(StoredType now) {
+    StoredType before =
+        recorded.types().stream()
+            .filter(type -> type.role() == now.role() && type.className().equals(now.className()))
+            .findFirst()
+            .orElse(null);
+    int found = findings.size();
+    if (before != null) {
+      boolean hasNext = build.newMachine().newestVersion() > version;
+      ShapeComparison comparison = new ShapeComparison(before, now, version + 1, hasNext);
+      findings.addAll(comparison.findings());
+      if (comparison.findings().isEmpty()) {
+        comparison.addedFields().forEach(field -> checkUnused(now, field));
+      }
+    } else if (now.role() == Role.COMMAND && now.since() <= version) {
+      findings.add(
+          Incompatibility.of(
+                  "The command %s is new or renamed, but has a handler in version %d."
+                      .formatted(now.className(), now.since()),
+                  "In a rolling upgrade, every old member would stop at the first such command, and"
+                      + " so would a member that you roll back.",
+                  ("Add the first handler for this class after fromVersion(%d), and keep the"
+                       + " classes that exist. The command then waits until all members have it.")
+                      .formatted(version + 1))
+              .safeIf(
+                  "the released code can read it, or nothing sends it until all members run this"
+                      + " build for good",
+                  now.simpleName()));
+    }
+    if (findings.size() > found) {
+      changed.add(now.className());
+    }
+  }
+
+  /**
+   * Old members drop an added field, so the recorded version must do the same with and without it.
+   */
+  private void checkUnused(StoredType type, AddedField field) {
+    List<RecordedValue> whole = build.examples(version);
+    List<RecordedValue> dropped = new ArrayList<>();
+    List<Step> withField;
+    List<Step> withoutField;
+    try {
+      for (RecordedValue example : whole) {
+        Object command = values.read(example);
+        boolean hasField = DeclaredClasses.of(command).getName().equals(type.className());
+        dropped.add(hasField ? values.without(command, field.paths()) : example);
+      }
+      withField = build.run(version, whole).steps();
+      withoutField = build.run(version, dropped).steps();
+    } catch (Exception e) { // Scala throws checked exceptions without declaring them
+      findings.add(
+          Incompatibility.of(
+              "The command %s does not work without its new field %s: %s"
+                  .formatted(type.className(), field.name(), e),
+              "A member with this build would stop at an older command in its log.",
+              "Accept a missing field, which Jackson reads as null or zero."));
+      return;
+    }
+    if (whole.equals(dropped)) {
+      findings.add(
+          Incompatibility.of(
+                  "No example sets the new field %s of the command %s."
+                      .formatted(field.name(), type.className()),
+                  "If a handler of version %d uses the field, old and new members would differ."
+                      .formatted(version),
+                  "Give the field a value other than its default in an example.")
+              .safeIf("only handlers of a new version use the field", field.name()));
+    }
+    for (int i = 0; i < whole.size(); i++) {
+      Step step = withField.get(i);
+      if (!values.areSame(step.reply(), withoutField.get(i).reply())
+          || !values.areSame(step.state(), withoutField.get(i).state())) {
+        findings.add(
+            Incompatibility.of(
+                    "Version %d uses the new field %s. Without it, the command %s has another result."
+                        .formatted(version, field.name(), step.command().text()),
+                    "In a rolling upgrade, old members would drop the field and differ from the new"
+                        + " ones.",
+                    "Use the field only in a handler after fromVersion(%d), and do not store it before."
+                        .formatted(version + 1))
+                .safeIf("nothing sets it until all members run this build for good", field.name()));
+        return;
+      }
+    }
+  }
+
+  /**
+   * Finds what the shapes do not show, such as a migration, a date format or another serializer.
+   */
+  private void checkBytes(RecordedValue stored) {
+    Object value = values.tryRead(stored).orElse(null); // HistoryCheck reports a failure
+    if (value == null || values.isWrittenAlike(stored, value)) {
+      return;
+    }
+    String name = DeclaredClasses.of(value).getName();
+    if (changed.add(name)) {
+      findings.add(
+          Incompatibility.of(
+                  "%s is written with another serializer, manifest or format.\n    recorded: %s\n    now:      %s"
+                      .formatted(name, stored.text(), values.write(value).text()),
+                  "In a rolling upgrade, an old member would stop if it cannot read the new form.",
+                  "First release code that reads both forms and writes the old one. Write the new"
+                      + " form in the release after that.")
+              .safeIf("the released code reads the new form", StoredType.simpleName(name)));
+    }
+  }
+}

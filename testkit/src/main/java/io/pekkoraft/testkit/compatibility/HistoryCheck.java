@@ -1,0 +1,116 @@
+package io.pekkoraft.testkit.compatibility;
+
+import io.pekkoraft.testkit.compatibility.CheckedBuild.Replay;
+import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that the recorded commands and states still load, and give the recorded results. */
+final class HistoryCheck {
+  private static final int SHOWN_CHARS = 300;
+  private static final String DIVERGES =
+      "In a rolling upgrade, old and new members would differ, and those in the minority would stop"
+          + " answering. After a restart, members would apply their logs again, and confirmed"
+          + " results would change.";
+
+  private final CheckedBuild build;
+  private final RecordedBuild recorded;
+
+  private HistoryCheck(CheckedBuild build, RecordedBuild recorded) {
+    this.build = build;
+    this.recorded = recorded;
+  }
+
+  /** Returns only the first difference, because it usually causes the others. */
+  static Optional<Incompatibility> firstDifference(CheckedBuild build, RecordedBuild recorded) {
+    HistoryCheck check = new HistoryCheck(build, recorded);
+    return recorded.runs().stream()
+        .flatMap(run -> Optional.ofNullable(check.of(run)).stream())
+        .findFirst();
+  }
+
+  private @Nullable Incompatibility of(RecordedRun run) {
+    Replay replay = new Replay(build, run.version());
+    Incompatibility found =
+        compareState(
+            run.version(),
+            run.empty(),
+            replay.state(),
+            "The empty state of version " + run.version(),
+            "Leave the empty state as it was. An added field must have the value there that it gets"
+                + " when a snapshot lacks it.");
+    for (int i = 0; found == null && i < run.steps().size(); i++) {
+      found = of(run.version(), run.steps().get(i), replay);
+    }
+    return found;
+  }
+
+  private @Nullable Incompatibility of(int version, Step step, Replay replay) {
+    String command = "the command " + shown(step.command().text(), 0) + " in version " + version;
+    Step now;
+    try {
+      now = replay.apply(step.command());
+    } catch (Exception e) { // Scala throws checked exceptions without declaring them
+      return Incompatibility.of(
+          "This build cannot apply " + command + ": " + cause(e),
+          "A member with this build would stop at such a command in its log or in a backup.",
+          build.howToStayReadable());
+    }
+    String remedy = build.howToChangeBehavior(recorded.newestVersion() + 1);
+    if (!build.areSame(step.reply(), now.reply())) {
+      return Incompatibility.of(
+          "The reply to " + command + difference(step.reply(), now.reply()), DIVERGES, remedy);
+    }
+    return compareState(version, step.state(), now.state(), "The state after " + command, remedy);
+  }
+
+  /** Compares with the loaded state, which has the fields that were added since it was recorded. */
+  private @Nullable Incompatibility compareState(
+      int version, RecordedValue state, RecordedValue now, String subject, String remedy) {
+    RecordedValue loaded;
+    try {
+      loaded = build.reloaded(version, state);
+    } catch (Exception e) { // Scala throws checked exceptions without declaring them
+      return Incompatibility.of(
+          "This build cannot load the state " + shown(state.text(), 0) + ": " + cause(e),
+          "A member with this build could not start from its snapshot or from a backup.",
+          build.howToStayReadable());
+    }
+    if (build.areSame(loaded, now)) {
+      return null;
+    }
+    String asLoaded =
+        loaded.text().equals(state.text())
+            ? ""
+            : "\n    This build loads the recorded state as " + shown(loaded.text(), 0);
+    return Incompatibility.of(subject + difference(state, now) + asLoaded, DIVERGES, remedy);
+  }
+
+  private static String difference(RecordedValue before, RecordedValue now) {
+    String one = before.text();
+    String other = now.text();
+    int at = 0;
+    while (at < Math.min(one.length(), other.length()) && one.charAt(at) == other.charAt(at)) {
+      at++;
+    }
+    int from = at < SHOWN_CHARS / 2 ? 0 : at - SHOWN_CHARS / 4;
+    return " has changed.\n    recorded: %s\n    now:      %s%s"
+        .formatted(
+            shown(one, from),
+            shown(other, from),
+            one.equals(other) ? "\n    The class, the serializer or the bytes differ." : "");
+  }
+
+  private static String shown(String text, int from) {
+    int to = Math.min(text.length(), from + SHOWN_CHARS);
+    return (from > 0 ? "..." : "") + text.substring(from, to) + (to < text.length() ? "..." : "");
+  }
+
+  private static String cause(Throwable thrown) {
+    Throwable cause = thrown;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause.toString().lines().findFirst().orElseThrow();
+  }
+}

@@ -1,0 +1,171 @@
+package io.pekkoraft.testkit.compatibility;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.esotericsoftware.kryo.kryo5.io.Input;
+import io.pekkoraft.api.Codec;
+import io.pekkoraft.testkit.compatibility.ShapeComparison.PathStep;
+import io.pekkoraft.testkit.workload.BytesText;
+import java.io.NotSerializableException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes, reads and compares values with the application's serializers. It looks into those that
+ * Jackson writes, and loads no class of Jackson for the others.
+ */
+final class StoredValues {
+  private static final String JACKSON = "org.apache.pekko.serialization.jackson.";
+
+  /** The ids of {@code jackson-json} and {@code jackson-cbor}, which always come together. */
+  private static final Set<Integer> BUILT_IN = Set.of(31, 33);
+
+  private final Serialization serialization;
+  private final Codec<Object> codec;
+  private final Map<Integer, JacksonTrees> jacksons = new HashMap<>();
+
+  /** The layout of {@link Codec#serialization}. */
+  private static final class Stored {
+    final byte[] bytes;
+    final int serializer;
+    final String manifest;
+    final int start;
+
+    Stored(byte[] bytes) {
+      Input input = new Input(bytes);
+      this.bytes = bytes;
+      serializer = input.readInt();
+      manifest = new String(input.readBytes(input.readVarInt(true)), UTF_8);
+      start = input.position();
+    }
+
+    byte[] payload() {
+      return Arrays.copyOfRange(bytes, start, bytes.length);
+    }
+
+    byte[] with(byte[] payload) {
+      return ByteBuffer.allocate(start + payload.length).put(bytes, 0, start).put(payload).array();
+    }
+  }
+
+  StoredValues(ActorSystem<?> system) {
+    serialization = SerializationExtension.get(system);
+    codec = Codec.serialization(system, Object.class);
+  }
+
+  private @Nullable JacksonTrees jacksonFor(Class<?> type) {
+    Serializer serializer;
+    try {
+      serializer = serialization.serializerFor(type);
+    } catch (NotSerializableException unbound) {
+      return null;
+    }
+    return serializer.getClass().getName().startsWith(JACKSON)
+        ? jacksons.computeIfAbsent(serializer.identifier(), id -> new JacksonTrees(serializer))
+        : null;
+  }
+
+  /** Serializes a value. With Jackson, equal values get the same bytes in every JVM. */
+  RecordedValue write(Object value) {
+    Stored stored = new Stored(codec.toBytes(value));
+    JacksonTrees jackson = jacksonFor(value.getClass());
+    String name = StoredType.simpleName(DeclaredClasses.of(value).getName());
+    if (jackson != null) {
+      byte[] payload = jackson.sorted(value);
+      return RecordedValue.of(name + " " + jackson.text(payload), stored.with(payload));
+    }
+    // Any other toString may show an identity hash code, or the order of a set.
+    String text;
+    if (value instanceof Optional<?> maybe) {
+      text = "Optional " + maybe.map(inner -> write(inner).text()).orElse("empty");
+    } else if (value instanceof Number || value instanceof Boolean || value instanceof Done) {
+      text = value.toString();
+    } else if (value instanceof String string) {
+      text = '"' + string + '"';
+    } else if (value instanceof byte[] bytes) {
+      text = BytesText.of(bytes);
+    } else {
+      text = name + " " + BytesText.of(stored.payload());
+    }
+    return RecordedValue.of(text, stored.bytes);
+  }
+
+  Object read(RecordedValue value) {
+    return codec.fromBytes(value.bytes());
+  }
+
+  Optional<Object> tryRead(RecordedValue value) {
+    try {
+      return Optional.of(read(value));
+    } catch (Exception unreadable) { // Scala throws checked exceptions without declaring them
+      return Optional.empty();
+    }
+  }
+
+  TypeShape shape(Class<?> type) {
+    JacksonTrees jackson = jacksonFor(type);
+    if (jackson != null) {
+      return jackson.shape(type);
+    }
+    return TypeShape.of(type.getName().startsWith("java.lang.") ? "value" : TypeShape.UNKNOWN);
+  }
+
+  /**
+   * Another serializer than Jackson may write equal sets in different orders. Its values are the
+   * same if they have the same bytes in any order, and are equal if their class can tell.
+   */
+  boolean areSame(RecordedValue one, RecordedValue other) {
+    if (one.hasBytesOf(other)) {
+      return true;
+    }
+    byte[] bytes = one.bytes();
+    byte[] otherBytes = other.bytes();
+    Arrays.sort(bytes);
+    Arrays.sort(otherBytes);
+    Object value = Arrays.equals(bytes, otherBytes) ? tryRead(one).orElse(null) : null;
+    if (value == null || jacksonFor(value.getClass()) != null) {
+      return false;
+    }
+    boolean hasEquals = Objects.deepEquals(value, read(one));
+    return !hasEquals || Objects.deepEquals(value, tryRead(other).orElse(null));
+  }
+
+  /**
+   * Returns whether this build writes a value as the recorded one did. It ignores the fields that
+   * only one of them has.
+   *
+   * @param value what this build reads from {@code recorded}
+   */
+  boolean isWrittenAlike(RecordedValue recorded, Object value) {
+    RecordedValue rewritten = write(value);
+    JacksonTrees jackson = jacksonFor(value.getClass());
+    if (jackson == null) {
+      return areSame(recorded, rewritten);
+    }
+    Stored before = new Stored(recorded.bytes());
+    Stored now = new Stored(rewritten.bytes());
+    return before.manifest.equals(now.manifest)
+        && (before.serializer == now.serializer
+            ? jackson.agree(before.payload(), now.payload())
+            : BUILT_IN.contains(before.serializer) && BUILT_IN.contains(now.serializer));
+  }
+
+  /** Returns the value as code reads it that does not know the field at the paths. */
+  RecordedValue without(Object value, List<List<PathStep>> paths) {
+    JacksonTrees jackson = Objects.requireNonNull(jacksonFor(value.getClass()));
+    Stored stored = new Stored(write(value).bytes());
+    return write(codec.fromBytes(stored.with(jackson.without(stored.payload(), paths))));
+  }
+}

@@ -1,0 +1,63 @@
+package io.pekkoraft.testkit.workload;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.ProtocolState;
+import io.pekkoraft.machine.Witness;
+
+/**
+ * Applies commands to a state machine without a cluster. The time advances by one second between
+ * two commands, and timers fire when they are due. The files of {@code Compatibility} hold results
+ * that depend on these times and indexes, so neither may change.
+ */
+public final class StandaloneLog {
+  private static final long SECOND = 1_000_000_000;
+  private static final byte[] NOTHING = {};
+
+  private StandaloneLog() {}
+
+  /** Puts a version into force, before the first command. */
+  public static void useVersion(ProtocolState protocol, StateMachine machine, int version) {
+    byte[] payload = SessionEntry.toPayload(new SessionRequest.RaiseVersion(version).toBytes(), 0);
+    var unused =
+        protocol.apply(
+            LogEntry.following(0, 1, 1, LogEntry.Kind.SESSION, payload), true, new Witness());
+    machine.useVersion(version);
+  }
+
+  /**
+   * @param number the number of commands before this one
+   */
+  public static byte[] apply(
+      ProtocolState protocol, StateMachine machine, int number, byte[] command) {
+    byte[] payload =
+        SessionEntry.toPayload(new SessionRequest.Timed(command).toBytes(), (number + 1) * SECOND);
+    LogEntry entry = LogEntry.following(0, index(number), 1, LogEntry.Kind.SESSION, payload);
+    byte[][] result = new byte[1][];
+    var unused =
+        protocol.apply(
+            entry,
+            false,
+            new Witness() {
+              @Override
+              public byte[] apply(CommandContext context, LogEntry same) {
+                result[0] = machine.apply(context, command);
+                return NOTHING;
+              }
+
+              @Override
+              public void timer(CommandContext context, String name) {
+                machine.timer(context, name);
+              }
+            });
+    return result[0];
+  }
+
+  /** The indexes have gaps, as in a real log, where some entries are not commands. */
+  private static long index(int number) {
+    return 2L + number + number / 7;
+  }
+}

@@ -1,0 +1,99 @@
+package io.pekkoraft.testkit.example;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.testkit.compatibility.BuildVerdict;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks changes of a state machine on bytes against its first release. */
+class VisitorsCompatibilityTest {
+  private static final List<byte[]> EXAMPLES =
+      Stream.of("ann", "ann", "bob", "").map(name -> name.getBytes(UTF_8)).toList();
+
+  private static class Released extends Visitors {
+    @Override
+    public int newestVersion() {
+      return 1;
+    }
+  }
+
+  private final String released = BuildVerdict.of(Released::new, EXAMPLES, null).text();
+
+  private BuildVerdict check(Supplier<StateMachine> machine) {
+    return BuildVerdict.of(machine, EXAMPLES, released);
+  }
+
+  @Test
+  void a_new_version_is_compatible() {
+    assertThat(check(Released::new)).isEqualTo(new BuildVerdict(List.of(), released, List.of()));
+    assertThat(check(Visitors::new).findings()).isEmpty();
+    assertThat(check(Visitors::new).additions()).containsExactly("version 2");
+  }
+
+  @Test
+  void an_edit_without_a_version_names_the_command() {
+    class Edited extends Released {
+      @Override
+      public byte[] apply(CommandContext context, byte[] command) {
+        return command.length == 0 ? command : super.apply(context, command);
+      }
+    }
+    assertThat(check(Edited::new).findings())
+        .singleElement()
+        .asString()
+        .contains("The reply to the command (0 B) in version 1", "return 2 from newestVersion");
+  }
+
+  @Test
+  void a_snapshot_must_keep_its_format_until_the_next_version() {
+    class Longer extends Visitors {
+      @Override
+      public void writeSnapshot(OutputStream out) throws IOException {
+        super.writeSnapshot(out);
+        out.write(0);
+      }
+    }
+    class Demanding extends Longer {
+      @Override
+      public void restore(InputStream in) throws IOException {
+        super.restore(in);
+        if (in.read() < 0) {
+          throw new IOException("too short");
+        }
+      }
+    }
+    assertThat(check(Longer::new).findings())
+        .singleElement()
+        .asString()
+        .contains("is written differently");
+    assertThat(check(Demanding::new).findings())
+        .singleElement()
+        .asString()
+        .contains("cannot load", "too short");
+  }
+
+  @Test
+  void an_earlier_version_leaves_out_the_commands_at_which_it_throws() {
+    class Picky extends Visitors {
+      @Override
+      public byte[] apply(CommandContext context, byte[] command) {
+        if (context.version() == 1 && new String(command, UTF_8).equals("bob")) {
+          throw new IllegalArgumentException("an unknown command");
+        }
+        return super.apply(context, command);
+      }
+    }
+    assertThat(BuildVerdict.of(Picky::new, EXAMPLES, null).text().split("version 2", -1))
+        .extracting(run -> run.contains("bob"))
+        .containsExactly(false, true);
+  }
+}
