@@ -248,7 +248,7 @@ class ToolsOverHttpsTest {
     Files.writeString(directory.resolve("keys.txt"), "first\nsecond\n");
     String address = "https://127.0.0.1:" + serve("node");
     Program.java(LoadFile.class, "-XX:TieredStopAtLevel=1")
-        .with("--node", address, "--file", file("keys.txt"))
+        .with("--node", address, "--file", file("keys.txt"), "--timeout", "30s")
         .variables(variables)
         .variable("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"))
         .output();
