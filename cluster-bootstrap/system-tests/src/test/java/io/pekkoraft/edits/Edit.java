@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A textual change to {@link Edits#PROGRAM}.
  *
- * @param concerned the commands, fields and types that the edit harms. Empty if it is safe
+ * @param concerned the commands, fields and types that a finding must name. Empty if it is safe
  * @param state the name of the program's method that returns the edited definition
  */
 record Edit(String name, List<String> concerned, String state, String source) {

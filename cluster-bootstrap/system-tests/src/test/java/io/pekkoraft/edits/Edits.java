@@ -132,14 +132,14 @@ final class Edits {
         harmful("a removed command", "Forget")
             .replace(".onCommand(Forget.class, Shop::forget)", "")
             .replace("new Forget(\"a\")", "new Pay(\"a\", new Cash(3))"),
-        harmful("a renamed command class", "Forget", "Archive").replace("Forget", "Archive"),
+        harmful("a renamed command class", "Forget").replace("Forget", "Archive"),
         safe("a renamed nested class").replace("Address", "Destination"),
 
         // Enums and subtypes
-        harmful("a new enum constant in a command", "MEDIUM")
+        harmful("a new enum constant in a command", "Size.MEDIUM")
             .replace("SMALL, LARGE", "SMALL, MEDIUM, LARGE")
             .send("new Order(\"c\", 1, Size.MEDIUM, new Address(\"Bern\"), \"wait\")"),
-        harmful("a removed enum constant in a command", "SMALL")
+        harmful("a removed enum constant in a command", "Size.SMALL")
             .replace("SMALL, LARGE", "LARGE")
             .replace("Size.SMALL", "Size.LARGE"),
         safe("reordered enum constants")
@@ -150,7 +150,7 @@ final class Edits {
                 ".fromVersion(2)",
                 "REFUNDED")
             .replace("OPEN, PAID", "OPEN, PAID, REFUNDED"),
-        harmful("a new subtype in a field of a command", "Voucher", "voucher")
+        harmful("a new subtype in a field of a command", "Payment.voucher")
             .declare("record Voucher(String code) implements Payment {}")
             .replace(
                 "\"cash\")",
@@ -159,42 +159,42 @@ final class Edits {
         safe("a renamed subtype that keeps its name in the data").replace("Card", "CreditCard"),
 
         // Types of fields
-        harmful("an int of a command becomes a long", "count")
+        harmful("an int of a command becomes a long", "Order.count")
             .replace("int count", "long count")
             .send("new Order(\"c\", 3_000_000_000L, Size.SMALL, new Address(\"Bern\"), \"\")"),
-        harmful("a string of a command becomes a list", "note")
+        harmful("a string of a command becomes a list", "Order.note")
             .replace("String note", "List<String> note")
             .replace("\"ring\"", "List.of(\"ring\")")
             .replace("\"knock\"", "List.of(\"knock\", \"twice\")"),
 
         // Added fields
-        withDiscount(harmful("a new field of a command that version 1 uses", "discount", "Order"))
+        withDiscount(harmful("a new field of a command that version 1 uses", "Order.discount"))
             .replace("order(state, c, 0)", "order(state, c, c.discount())"),
         withDiscount(safe("a new field of a command that only version 2 uses"))
             .handle(
                 ".fromVersion(2)"
                     + ".onCommand(Order.class, (state, c) -> order(state, c, c.discount()))"),
-        withChanges(harmful("a new field of the state that version 1 changes", "changes"), 0)
+        withChanges(harmful("a new field of the state that version 1 changes", "\"changes\""), 0)
             .replace("paid, changes)", "paid, changes + 1)"),
         countedByVersion2(safe("a new field of the state that only version 2 changes"), 0),
         countedByVersion2(
-            harmful("a new field of the state with a wrong value in emptyState", "changes"), 1),
-        harmful("a new field of a reply", "count", "Receipt")
+            harmful("a new field of the state with a wrong value in emptyState", "\"changes\""), 1),
+        harmful("a new field of a reply", "Receipt.count")
             .replace("String id, long price", "String id, long price, int count")
             .replace("new Receipt(c.id(), price)", "new Receipt(c.id(), price, c.count())"),
-        withLast(harmful("a new field of the state of Replicated.of", "last", "Tally"), ""),
+        withLast(harmful("a new field of the state of Replicated.of", "Tally.last"), ""),
         withLast(
             safe("a new field of the state of Replicated.of, with NON_NULL"),
             "@JsonInclude(JsonInclude.Include.NON_NULL)"),
 
         // Other changes of fields
-        harmful("a renamed field of a command", "count", "quantity")
+        harmful("a renamed field of a command", "Order.count")
             .replace("int count", "int quantity")
             .replace("c.count()", "c.quantity()"),
         safe("a renamed field of a command, with JsonProperty")
             .replace("int count", "@JsonProperty(\"count\") int quantity")
             .replace("c.count()", "c.quantity()"),
-        harmful("a removed field of the state", "city")
+        harmful("a removed field of the state", "Line.city")
             .replace("Status status, String city", "Status status")
             .replace("next, city)", "next)")
             .replace(", c.address().city())", ")"),
