@@ -32,7 +32,7 @@ class FaultSwarmTest {
   /**
    * The number of seeds in the short sweep. A sweep consists of one run for each seed in a range.
    */
-  private static final int SHORT_SWEEP_SEEDS = 40;
+  private static final int SHORT_SWEEP_SEEDS = 160;
 
   /**
    * How often each class of faults must occur in a full sweep. Longer sweeps need one occurrence
@@ -53,9 +53,12 @@ class FaultSwarmTest {
     new SeedRuns(FIRST, SHORT_SWEEP_SEEDS, 0).run();
   }
 
-  /** The full sweep also checks that each class of faults occurs often enough. */
+  /**
+   * The full sweep also checks that each class of faults occurs often enough. It needs only time,
+   * and {@code .ci/extended processes} runs it.
+   */
   @Test
-  @Tag("sweep")
+  @Tag("extended")
   @Timeout(value = 30, unit = TimeUnit.HOURS) // the default seeds take two minutes
   void random_faults_break_no_invariant_and_the_group_recovers() throws InterruptedException {
     SeedRuns runs = new SeedRuns(FIRST, SEEDS, TimeUnit.MINUTES.toNanos(MINUTES));
