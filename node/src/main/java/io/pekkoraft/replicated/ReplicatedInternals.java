@@ -85,9 +85,9 @@ public final class ReplicatedInternals {
     return ((ReplicatedMachine<?>) machine).serializedState();
   }
 
-  /** Returns the serialized reply in a command's result, or null if the command has failed. */
-  public static byte @Nullable [] serializedReply(byte[] result) {
-    return ReplyLayout.isReplied(result) ? ReplyLayout.value(result) : null;
+  /** Returns why a command's result has no {@link #replyIn reply}. */
+  public static String whyNoReplyIn(byte[] result) {
+    return ReplyLayout.text(result);
   }
 
   /** Returns the types of the commands that have a handler. */

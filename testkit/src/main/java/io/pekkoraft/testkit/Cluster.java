@@ -502,6 +502,7 @@ public final class Cluster extends MessagesInHand {
     }
     ReplicatedClients next = new ReplicatedClients(definition, system, former.isTolerant());
     var unused = next.newStateMachine(); // reports a missing serializer before the member is down
+    step("give " + member + " another definition, a " + definition.getClass().getName());
     restart(member, next::newStateMachine);
     simulation.workload().describeOthersBy(next.commandsInWords());
     upgraded.put(member, next);

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.invariant;
 
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.PeerMessage;
@@ -68,6 +69,9 @@ public final class StateChecks {
 
     /** The state, if it is a replicated one and was compared. */
     @Nullable ReplicatedBytes value;
+
+    /** The serializers of the member, if its state is a replicated one. */
+    @Nullable Codec<Object> codec;
 
     /** The results of other builds, which have other bytes but mean the same. */
     List<byte[]> equalResults = List.of();
@@ -274,13 +278,13 @@ public final class StateChecks {
         || !ReplicatedBytes.haveSameDigest(application.machine(), first.result, result)) {
       return false;
     }
-    ReplicatedBytes expected = replyIn(first.result, first.value);
-    ReplicatedBytes own = replyIn(result, ReplicatedBytes.ofState(state));
+    ReplicatedBytes expected = replyIn(first.result, first.codec);
+    ReplicatedBytes own = replyIn(result, state.codec());
     return expected == null || own == null || own.agreesWith(expected);
   }
 
-  private static @Nullable ReplicatedBytes replyIn(byte[] result, @Nullable ReplicatedBytes state) {
-    return state == null ? null : state.replyIn(result);
+  private static @Nullable ReplicatedBytes replyIn(byte[] result, @Nullable Codec<Object> codec) {
+    return codec == null ? null : ReplicatedBytes.ofReply(codec, result);
   }
 
   private @Nullable First firstAt(SimulatedMember node, long index) {
@@ -295,6 +299,7 @@ public final class StateChecks {
       SimulatedMember node, long index, byte[] result, boolean compared, SimulatedState state) {
     First first =
         new First(starts[node.index()], kept(result), compared, compared ? state.hash() : 0);
+    first.codec = state.codec();
     if (compared && simulation.workload().runsApplication()) {
       first.value = ReplicatedBytes.ofState(state);
       first.state = first.value == null || state.hasView() ? state.describe() : null;
@@ -395,21 +400,26 @@ public final class StateChecks {
   private String differs(
       LogEntry entry, First first, SimulatedMember node, SimulatedState state, String what) {
     Boot now = starts[node.index()];
-    return "at index %d the %s of %s differs from that of %s, after %s"
+    return "at index %d the %s of %s differs from that of %s, %s"
         .formatted(
             entry.index(),
             what,
             now,
             before(first.by, now),
-            state instanceof ApplicationState own ? describe(entry, own) : entry);
+            state instanceof ApplicationState own ? moment(entry, own) : "after " + entry);
   }
 
-  private String describe(LogEntry entry, ApplicationState state) {
+  private String moment(LogEntry entry, ApplicationState state) {
     String inSession =
         entry.kind() == LogEntry.Kind.SESSION
             ? simulation.workload().describe(entry.kind(), entry.payload())
             : "";
-    return inSession.isEmpty() ? state.describe(entry) : "command " + inSession;
+    if (!inSession.isEmpty()) {
+      return "after command " + inSession;
+    }
+    return state.isReplicated() && state.isUntouched() && entry.kind() != LogEntry.Kind.COMMAND
+        ? "before any command, so their empty states differ"
+        : "after " + state.describe(entry);
   }
 
   /**
@@ -434,10 +444,19 @@ public final class StateChecks {
 
   private String lines(First first, SimulatedMember node, SimulatedState state, byte[] result) {
     Boot now = starts[node.index()];
-    ReplicatedBytes expected = replyIn(first.result, first.value);
-    ReplicatedBytes own = replyIn(result, ReplicatedBytes.ofState(state));
+    Codec<Object> codec = state.codec();
+    if (first.codec == null || codec == null) {
+      return BytesText.difference(label(first.by, now), first.result, label(now, first.by), result);
+    }
+    ReplicatedBytes expected = replyIn(first.result, first.codec);
+    ReplicatedBytes own = replyIn(result, codec);
     return expected == null || own == null
-        ? BytesText.difference(label(first.by, now), first.result, label(now, first.by), result)
+        ? "\n    %s%s\n    %s%s"
+            .formatted(
+                label(first.by, now),
+                ReplicatedBytes.resultInWords(first.codec, first.result),
+                label(now, first.by),
+                ReplicatedBytes.resultInWords(codec, result))
         : expected.difference(label(first.by, now), label(now, first.by), own);
   }
 

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.workload;
 
 import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.StateMachine;
@@ -55,7 +56,17 @@ public final class ApplicationState implements SimulatedState {
   }
 
   public boolean isReplicated() {
-    return ReplicatedInternals.codecOf(machine) != null;
+    return codec() != null;
+  }
+
+  @Override
+  public @Nullable Codec<Object> codec() {
+    return ReplicatedInternals.codecOf(machine);
+  }
+
+  /** Returns whether the state machine has neither applied a command nor restored a snapshot. */
+  public boolean isUntouched() {
+    return newest == null && restoredIndex == 0;
   }
 
   @Override

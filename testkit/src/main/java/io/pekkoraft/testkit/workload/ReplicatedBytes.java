@@ -47,8 +47,8 @@ public final class ReplicatedBytes {
   }
 
   /** Returns the reply in a result, or null if the result has none, as after a refusal. */
-  public @Nullable ReplicatedBytes replyIn(byte[] result) {
-    byte[] reply = ReplicatedInternals.serializedReply(result);
+  public static @Nullable ReplicatedBytes ofReply(Codec<Object> codec, byte[] result) {
+    byte[] reply = ReplicatedInternals.replyIn(result);
     return reply == null ? null : new ReplicatedBytes(codec, reply);
   }
 
@@ -56,6 +56,15 @@ public final class ReplicatedBytes {
   public static boolean haveSameDigest(StateMachine machine, byte[] one, byte[] other) {
     return machine instanceof VaryingResults results
         && results.digestOf(one) == results.digestOf(other);
+  }
+
+  /** Describes a result by its reply, or by the reason why it has none. */
+  public static String resultInWords(Codec<Object> codec, byte[] result) {
+    ReplicatedBytes reply = ofReply(codec, result);
+    if (reply != null) {
+      return part(reply.inWords(), 0);
+    }
+    return result.length == 0 ? "no result" : ReplicatedInternals.whyNoReplyIn(result);
   }
 
   /** Frees the bytes, and keeps their hash. */

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.workload;
 
 import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.log.LogEntry;
@@ -62,6 +63,11 @@ public interface SimulatedState {
    */
   default boolean isComparedAt(long index) {
     return true;
+  }
+
+  /** Returns the serializers of a replicated state, or null if this is another kind of state. */
+  default @Nullable Codec<Object> codec() {
+    return null;
   }
 
   /** Returns whether the test supplies the value by which states are compared. */

@@ -92,6 +92,7 @@ class SeatsUpgradeTest {
         .hasMessageContainingAll(
             "the state of a differs",
             "after command Book[guest=ann]",
+            "give a another definition",
             " State[guests=[ann]]\n",
             " State[guests=[x]]");
   }
@@ -103,6 +104,17 @@ class SeatsUpgradeTest {
   }
 
   @Test
+  void a_refusal_that_differs_from_a_reply_is_shown_with_its_reason() {
+    assertThatThrownBy(
+            () ->
+                upgradeTo(
+                    (state, book) -> {
+                      throw new IllegalArgumentException("sold out");
+                    }))
+        .hasMessageContainingAll(" 1\n", "IllegalArgumentException: sold out");
+  }
+
+  @Test
   void a_command_that_stops_a_member_is_named() {
     assertThatThrownBy(
             () ->
@@ -111,6 +123,33 @@ class SeatsUpgradeTest {
                       throw new NoClassDefFoundError();
                     }))
         .hasMessageContaining("command Book[guest=ann]: java.lang.NoClassDefFoundError");
+  }
+
+  /**
+   * The members of a real group take 1 and 256 to be equal, because they ignore the order of bytes.
+   */
+  @Test
+  void replies_are_compared_as_values_where_the_states_are_not_compared() {
+    var sum = Replicated.of("sum", 0L, Long.class, Long::sum);
+    var edited = Replicated.of("sum", 0L, Long.class, (Long total, Long amount) -> 0x0100L);
+    Cluster cluster = RaftTestKit.replicating(sum).comparedEvery(1000).start();
+    cluster.await(cluster.ref("a", sum).ask(1L));
+    cluster.restartWith("a", edited);
+
+    assertThatThrownBy(cluster::awaitConverged)
+        .hasMessageContainingAll("the result of a differs", " 1\n", " 256");
+  }
+
+  @Test
+  void another_empty_state_is_named() {
+    Cluster cluster =
+        RaftTestKit.replicating(Replicated.of("sum", 0L, Long.class, Long::sum)).start();
+    cluster.awaitLeader();
+    cluster.awaitConverged();
+    cluster.restartWith("a", Replicated.of("sum", 7L, Long.class, Long::sum));
+
+    assertThatThrownBy(cluster::awaitConverged)
+        .hasMessageContainingAll("before any command, so their empty states differ", " 0\n", " 7");
   }
 
   private static Cluster withOneBooking() {
