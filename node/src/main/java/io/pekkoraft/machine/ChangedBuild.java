@@ -20,19 +20,23 @@ public final class ChangedBuild {
       "if you have just changed the code, that is the likely cause. If this member runs the earlier"
           + " build, go on with the rollout, even if you have gone back already: restart the"
           + " stopped members with the new build, one at a time, although they are not ready. Go"
-          + " back only if this member runs the new build. Empty no data directory"
+          + " back only if this member runs the new build, and the earlier one supports the version"
+          + " in force. Empty no data directory"
           + PAGE;
 
   /**
    * For members whose results differ. The earlier build gave the results that clients have seen,
-   * whichever build has the majority now.
+   * whichever build has the majority now. But a build without the version in force would stop every
+   * member, and one that passes over a command would drop that command's confirmed result.
    */
   public static final String RESULTS_DIFFER =
       "If you have just changed the code, that is the likely cause: stop the rollout, and go back"
           + " to the earlier build on all members, one at a time, even if the new build has the"
           + " majority or a member is not ready. Then make the change in a new version of the state"
-          + " machine. Otherwise the state machine may not be deterministic. Empty no data"
-          + " directory until you know which state is right"
+          + " machine. But do not go back to a build that lacks the version in force, and go on"
+          + " with the rollout if a TypedStateMachine has logged a command that it cannot read."
+          + " The state machine may also not be deterministic. Empty no data directory until you"
+          + " know which state is right"
           + PAGE;
 
   private ChangedBuild() {}

@@ -165,7 +165,7 @@ class SkippedCommandTest {
   void the_status_advises_the_rollout_and_no_skip_for_an_unreadable_command_or_state() {
     assertThat(reasonAfter(1, new UnreadableCommandException("no such constant", null)))
         .contains("no such constant; if you have just changed the code", "go on with the rollout")
-        .contains("Do not skip")
+        .contains("supports the version in force", "sender's code and configuration", "Do not skip")
         .doesNotContain("RaftGroup.skip");
     assertThat(reasonAfter(0, new IOException("no such constant")))
         .contains("cannot restore its state", "go on with the rollout")

@@ -304,7 +304,8 @@ final class ContradictedMemberTest {
     rollOut("b");
     assertThat(counts()).containsExactly(OUT, "10", "10");
     assertThat(RaftHealth.of(group.status("a")).reason())
-        .contains("go back to the earlier build on all members", "the new build has the majority");
+        .contains("go back to the earlier build on all members", "the new build has the majority")
+        .contains("lacks the version in force", "go on with the rollout if a TypedStateMachine");
     writeOthers(order.equals("a,b,c") ? 4200 : 0, 1);
     snapshot("a");
 

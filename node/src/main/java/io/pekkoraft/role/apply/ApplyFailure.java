@@ -259,7 +259,9 @@ final class ApplyFailure {
           + ". Otherwise restart this member with a state machine that can restore that state";
     }
     if (cause instanceof UnreadableCommandException) {
-      return ChangedBuild.STOPPED + ". Do not skip the command, which may have been confirmed";
+      return ChangedBuild.STOPPED
+          + ". Otherwise restart this member with the sender's code and configuration. Do not skip"
+          + " the command, which may have been confirmed";
     }
     return ChangedBuild.STOPPED
         + ". If no build can apply this command, correct the state machine, or skip the command on"
