@@ -34,8 +34,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * accepts it. A run that writes the file always fails, so that a build server never passes by
  * writing its own.
  *
- * <p>The check cannot see an edit that no example reaches, or the shapes of the types that a
- * serializer other than Jackson writes. {@code docs/replicated-state.md} has the details.
+ * <p>The check cannot see an edit that no recorded example reaches, or the shapes of the types that
+ * a serializer other than Jackson writes. {@code docs/replicated-state.md} has the details.
  */
 @StableApi
 public final class Compatibility {

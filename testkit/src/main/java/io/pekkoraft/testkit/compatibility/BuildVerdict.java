@@ -61,17 +61,19 @@ public record BuildVerdict(List<Incompatibility> findings, String text, List<Str
       return new BuildVerdict(findings, "", List.of());
     }
 
-    // No group is still at a version before the newest recorded one when it meets these examples.
+    // A log can have a command of any version, so each version gets every example.
     List<String> additions = new ArrayList<>();
-    for (int version = recorded == null ? 1 : recorded.newestVersion();
-        version <= newest;
-        version++) {
+    for (int version = 1; version <= newest; version++) {
       List<RecordedValue> examples = build.examples(version);
-      RecordedRun last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-      boolean isNew = last == null || last.version() < version;
+      int end = 0;
+      while (end < runs.size() && runs.get(end).version() <= version) {
+        end++;
+      }
+      boolean isNew = end == 0 || runs.get(end - 1).version() < version;
       // An accepted change may alter the bytes, which the next check takes from the last run.
-      if (last == null || isNew || !findings.isEmpty() || !hasCommands(build, last, examples)) {
-        runs.add(build.run(version, examples));
+      boolean mayDiffer = end == runs.size() && !findings.isEmpty();
+      if (isNew || mayDiffer || !hasCommands(build, runs.get(end - 1), examples)) {
+        runs.add(end, build.run(version, examples));
         additions.add(isNew ? "version " + version : "the present examples");
       }
     }
@@ -82,7 +84,7 @@ public record BuildVerdict(List<Incompatibility> findings, String text, List<Str
             RecordingText.write(new RecordedBuild(build.group(), recorded.types(), runs)))) {
       additions.add("the present types");
     }
-    return new BuildVerdict(findings, now, additions);
+    return new BuildVerdict(findings, now, additions.stream().distinct().toList());
   }
 
   private static boolean hasCommands(

@@ -1,11 +1,12 @@
 package io.pekkoraft.testkit.compatibility;
 
 import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
-import io.pekkoraft.testkit.compatibility.ShapeComparison.AddedField;
+import io.pekkoraft.testkit.compatibility.ShapeComparison.Addition;
 import io.pekkoraft.testkit.compatibility.StoredType.Role;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -14,14 +15,15 @@ import java.util.stream.Stream;
  * able to read all that the present build writes before a new version is in force.
  */
 final class ForwardCheck {
+  private static final String READ_OR_UNUSED =
+      "the released code can read it, or nothing leads to it until all members run this build for"
+          + " good";
+
   private final ReplicatedBuild build;
   private final StoredValues values;
   private final RecordedBuild recorded;
   private final int version;
   private final List<Incompatibility> findings = new ArrayList<>();
-
-  /** The classes that have a finding, which explains why they are written differently. */
-  private final Set<String> changed = new HashSet<>();
 
   ForwardCheck(ReplicatedBuild build, StoredValues values, RecordedBuild recorded) {
     this.build = build;
@@ -32,28 +34,34 @@ final class ForwardCheck {
 
   /** Returns one finding for each name, since several classes can contain one changed type. */
   List<Incompatibility> findings() {
-    build.types(recorded.runs()).forEach(this::checkType);
+    List<StoredType> types = build.types(recorded.runs());
+    types.forEach(this::checkType);
     RecordedRun last = recorded.lastRun();
     Stream.concat(last.commands().stream(), last.states().stream()).forEach(this::checkBytes);
+    checkClasses(types);
     Set<Object> seen = new HashSet<>();
     return findings.stream()
         .filter(it -> seen.add(it.waiver() == null ? it.change() : it.waiver().name()))
         .toList();
   }
 
+  private static Optional<StoredType> find(List<StoredType> types, Role role, String className) {
+    return types.stream()
+        .filter(type -> type.role() == role && type.className().equals(className))
+        .findFirst();
+  }
+
   private void checkType(StoredType now) {
-    StoredType before =
-        recorded.types().stream()
-            .filter(type -> type.role() == now.role() && type.className().equals(now.className()))
-            .findFirst()
-            .orElse(null);
-    int found = findings.size();
+    StoredType before = find(recorded.types(), now.role(), now.className()).orElse(null);
     if (before != null) {
       boolean hasNext = build.newMachine().newestVersion() > version;
       ShapeComparison comparison = new ShapeComparison(before, now, version + 1, hasNext);
-      findings.addAll(comparison.findings());
-      if (comparison.findings().isEmpty()) {
-        comparison.addedFields().forEach(field -> checkUnused(now, field));
+      if (now.role() == Role.COMMAND) {
+        findings.addAll(comparison.findings());
+        comparison.additions().forEach(field -> checkUnused(now, field));
+      } else {
+        comparison.additions().forEach(addition -> checkUnwritten(now, addition));
+        findings.addAll(comparison.findings());
       }
     } else if (now.role() == Role.COMMAND && now.since() <= version) {
       findings.add(
@@ -65,20 +73,65 @@ final class ForwardCheck {
                   ("Add the first handler for this class after fromVersion(%d), and keep the"
                        + " classes that exist. The command then waits until all members have it.")
                       .formatted(version + 1))
-              .safeIf(
-                  "the released code can read it, or nothing sends it until all members run this"
-                      + " build for good",
-                  now.simpleName()));
+              .safeIf(READ_OR_UNUSED, now.simpleName()));
     }
-    if (findings.size() > found) {
-      changed.add(now.className());
+  }
+
+  /** A sealed or open type of states or replies can gain and lose whole classes. */
+  private void checkClasses(List<StoredType> present) {
+    for (Role role : List.of(Role.STATE, Role.REPLY)) {
+      written(role)
+          .map(value -> DeclaredClasses.of(value).getName())
+          .filter(name -> find(recorded.types(), role, name).isEmpty())
+          .forEach(name -> findings.add(writtenTooEarly(role, name, StoredType.simpleName(name))));
     }
+    for (StoredType type : recorded.types()) {
+      if (type.role() == Role.STATE && find(present, Role.STATE, type.className()).isEmpty()) {
+        findings.add(
+            Incompatibility.of(
+                    "The state %s is gone or renamed.".formatted(type.className()),
+                    "A member with this build could not start from a snapshot that has it.",
+                    build.howToStayReadable())
+                .safeIf(
+                    "this build can still read it, or no snapshot or backup has it",
+                    type.simpleName()));
+      }
+    }
+  }
+
+  private void checkUnwritten(StoredType type, Addition addition) {
+    if (written(type.role())
+        .filter(value -> DeclaredClasses.of(value).getName().equals(type.className()))
+        .anyMatch(value -> values.uses(value, type.shape(), addition))) {
+      findings.add(writtenTooEarly(type.role(), addition.name(), addition.name()));
+    }
+  }
+
+  /** Returns the states or the replies that the recorded version makes of the present examples. */
+  private Stream<Object> written(Role role) {
+    try {
+      return values.contents(
+          build.run(version, build.examples(version)).steps().stream()
+              .map(role == Role.STATE ? Step::state : Step::reply));
+    } catch (Exception e) { // HistoryCheck reports it, or the recording of these examples
+      return Stream.empty();
+    }
+  }
+
+  private Incompatibility writtenTooEarly(Role role, String what, String name) {
+    return Incompatibility.of(
+            "Version %d writes a %s with %s, which the file does not have."
+                .formatted(version, role.word(), what),
+            "In a rolling upgrade, old members would compute something else, and old code may be"
+                + " unable to read it.",
+            "Use it only in handlers that come after fromVersion(%d).".formatted(version + 1))
+        .safeIf(READ_OR_UNUSED, name);
   }
 
   /**
    * Old members drop an added field, so the recorded version must do the same with and without it.
    */
-  private void checkUnused(StoredType type, AddedField field) {
+  private void checkUnused(StoredType type, Addition field) {
     List<RecordedValue> whole = build.examples(version);
     List<RecordedValue> dropped = new ArrayList<>();
     List<Step> withField;
@@ -87,17 +140,19 @@ final class ForwardCheck {
       for (RecordedValue example : whole) {
         Object command = values.read(example);
         boolean hasField = DeclaredClasses.of(command).getName().equals(type.className());
-        dropped.add(hasField ? values.without(command, field.paths()) : example);
+        dropped.add(hasField ? values.without(command, type.shape(), field) : example);
       }
       withField = build.run(version, whole).steps();
       withoutField = build.run(version, dropped).steps();
     } catch (Exception e) { // Scala throws checked exceptions without declaring them
       findings.add(
           Incompatibility.of(
-              "The command %s does not work without its new field %s: %s"
-                  .formatted(type.className(), field.name(), e),
-              "A member with this build would stop at an older command in its log.",
-              "Accept a missing field, which Jackson reads as null or zero."));
+                  "The command %s does not work without its new field %s: %s"
+                      .formatted(type.className(), field.name(), e),
+                  "A member with this build would stop at an older command in its log.",
+                  "Accept a missing field, which Jackson reads as null or zero.")
+              .safeIf(
+                  "it is a renamed field that the released code reads by this name", field.name()));
       return;
     }
     if (whole.equals(dropped)) {
@@ -122,7 +177,7 @@ final class ForwardCheck {
                         + " ones.",
                     "Use the field only in a handler after fromVersion(%d), and do not store it before."
                         .formatted(version + 1))
-                .safeIf("nothing sets it until all members run this build for good", field.name()));
+                .safeIf(READ_OR_UNUSED, field.name()));
         return;
       }
     }
@@ -137,15 +192,13 @@ final class ForwardCheck {
       return;
     }
     String name = DeclaredClasses.of(value).getName();
-    if (changed.add(name)) {
-      findings.add(
-          Incompatibility.of(
-                  "%s is written with another serializer, manifest or format.\n    recorded: %s\n    now:      %s"
-                      .formatted(name, stored.text(), values.write(value).text()),
-                  "In a rolling upgrade, an old member would stop if it cannot read the new form.",
-                  "First release code that reads both forms and writes the old one. Write the new"
-                      + " form in the release after that.")
-              .safeIf("the released code reads the new form", StoredType.simpleName(name)));
-    }
+    findings.add(
+        Incompatibility.of(
+                "%s is written with another serializer, manifest or format.\n    recorded: %s\n    now:      %s"
+                    .formatted(name, stored.text(), values.write(value).text()),
+                "In a rolling upgrade, an old member would stop if it cannot read the new form.",
+                "First release code that reads both forms and writes the old one. Write the new"
+                    + " form in the release after that.")
+            .safeIf("the released code reads the new form", StoredType.simpleName(name)));
   }
 }

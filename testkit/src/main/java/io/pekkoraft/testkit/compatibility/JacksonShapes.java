@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -38,6 +39,9 @@ final class JacksonShapes {
 
   /** The objects that contain the present type. */
   private final List<JavaType> enclosing = new ArrayList<>();
+
+  /** The supertypes that contain it. Listing n subtypes again at each level takes n! lines. */
+  private final Set<JavaType> enclosingChoices = new HashSet<>();
 
   private JacksonShapes(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -74,8 +78,11 @@ final class JacksonShapes {
   private TypeShape ofSubtypes(
       JavaType type, TypeSerializer ids, @Nullable BeanPropertyWriter field)
       throws JsonMappingException {
+    if (!enclosingChoices.add(type)) {
+      return named(TypeShape.RECURSIVE, type);
+    }
     String by = Objects.toString(ids.getPropertyName(), String.valueOf(ids.getTypeInclusion()));
-    TypeShape shape = named(TypeShape.ONE_OF + " by " + by, type);
+    TypeShape shape = named(TypeShape.ONE_OF + by, type);
     Stream<Class<?>> registered =
         mapper
             .getSubtypeResolver()
@@ -94,6 +101,7 @@ final class JacksonShapes {
       JavaType exact = mapper.getTypeFactory().constructSpecializedType(type, subtype);
       put(shape, id == null ? subtype.getSimpleName() : id, ofExactly(exact, null));
     }
+    enclosingChoices.remove(type);
     return shape;
   }
 
@@ -115,7 +123,7 @@ final class JacksonShapes {
       return shape;
     }
     if (enclosing.contains(type) || enclosing.size() > DEEPEST) {
-      return TypeShape.of("recursive");
+      return named(TypeShape.RECURSIVE, type);
     }
     enclosing.add(type);
     try {

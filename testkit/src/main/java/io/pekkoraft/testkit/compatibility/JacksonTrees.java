@@ -8,8 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.pekkoraft.testkit.compatibility.ShapeComparison.PathStep;
+import io.pekkoraft.testkit.compatibility.ShapeComparison.Addition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,18 +103,22 @@ final class JacksonTrees {
     }
   }
 
-  /** Returns whether the fields that both payloads have are equal. */
-  boolean agree(byte[] one, byte[] other) {
-    return agree(tree(one), tree(other));
+  /**
+   * Returns whether the fields that both payloads have are equal, and the second one omits only
+   * fields of the shape whose values a reader supplies by itself.
+   */
+  boolean agree(byte[] one, byte[] other, TypeShape shape) {
+    return agree(tree(one), tree(other), shape);
   }
 
-  private static boolean agree(JsonNode one, JsonNode other) {
+  private static boolean agree(JsonNode one, JsonNode other, TypeShape whole) {
     if (one.isObject() && other.isObject()) {
-      List<String> names = new ArrayList<>();
-      one.fieldNames().forEachRemaining(names::add);
-      return names.stream()
-          .filter(other::has)
-          .allMatch(name -> agree(one.get(name), other.get(name)));
+      return names(one).stream()
+          .allMatch(
+              name ->
+                  other.has(name)
+                      ? agree(one.get(name), other.get(name), whole)
+                      : isDefault(one.get(name)) || !whole.hasField(name));
     }
     if (one.isArray() && other.isArray()) {
       // An added field can move an element of a sorted set.
@@ -120,7 +126,7 @@ final class JacksonTrees {
       other.forEach(unmatched::add);
       for (JsonNode element : one) {
         unmatched.stream()
-            .filter(it -> agree(element, it))
+            .filter(it -> agree(element, it, whole))
             .findFirst()
             .ifPresent(unmatched::remove);
       }
@@ -129,37 +135,89 @@ final class JacksonTrees {
     return one.equals(other);
   }
 
-  /** Removes a field, wherever one of the paths leads to it. */
-  byte[] without(byte[] payload, List<List<PathStep>> paths) {
+  private static boolean isDefault(JsonNode node) {
+    return node.isNull() || ((node.isNumber() || node.isBoolean()) && node.asDouble() == 0);
+  }
+
+  private static List<String> names(JsonNode object) {
+    List<String> names = new ArrayList<>();
+    object.fieldNames().forEachRemaining(names::add);
+    return names;
+  }
+
+  /** Removes an added field from all objects of its class. */
+  byte[] without(byte[] payload, TypeShape shape, Addition field) {
     JsonNode tree = tree(payload);
-    paths.forEach(path -> remove(tree, path));
+    for (Place place : placesOf(field, tree, shape)) {
+      if (place.node() instanceof ObjectNode object) {
+        object.remove(field.part());
+      }
+    }
     return bytes(tree);
   }
 
-  private static void remove(JsonNode node, List<PathStep> path) {
-    PathStep step = path.get(0);
-    List<PathStep> rest = path.subList(1, path.size());
-    if (rest.isEmpty()) {
-      if (node instanceof ObjectNode object) {
-        object.remove(step.part());
-      }
-    } else if (step.shape().isObject()) {
-      remove(node.path(step.part()), rest);
-    } else if (step.shape().isChoice()) {
-      remove(subtype(node, step.part()), rest);
-    } else {
-      node.forEach(element -> remove(element, rest));
-    }
+  /** Returns whether the payload has an added constant or subtype. */
+  boolean contains(byte[] payload, TypeShape shape, Addition choice) {
+    return placesOf(choice, tree(payload), shape).stream()
+        .anyMatch(place -> !place.contentsOf(choice.part()).isEmpty());
   }
 
-  /** Finds the object of a subtype, whose id is a property, or wraps it in an array or object. */
-  private static JsonNode subtype(JsonNode node, String id) {
-    for (JsonNode child : node) {
-      if (id.equals(child.textValue())) {
-        return node.isArray() ? node.path(1) : node;
+  private static List<Place> placesOf(Addition addition, JsonNode tree, TypeShape shape) {
+    return new Place(tree, shape)
+        .withInnerPlaces(List.of())
+        .filter(place -> place.shape().className().equals(addition.owner()))
+        .toList();
+  }
+
+  /** A node of a tree, with its shape in the present build. */
+  private record Place(JsonNode node, TypeShape shape) {
+
+    Stream<Place> withInnerPlaces(List<TypeShape> enclosing) {
+      if (shape.kind().equals(TypeShape.RECURSIVE)) {
+        return enclosing.stream()
+            .filter(outer -> outer.className().equals(shape.className()))
+            .limit(1)
+            .flatMap(outer -> new Place(node, outer).withInnerPlaces(enclosing));
       }
+      List<TypeShape> deeper = Stream.concat(enclosing.stream(), Stream.of(shape)).toList();
+      List<Place> inner = new ArrayList<>();
+      shape
+          .parts()
+          .forEach((name, part) -> contentsOf(name).forEach(it -> inner.add(new Place(it, part))));
+      return Stream.concat(
+          Stream.of(this), inner.stream().flatMap(place -> place.withInnerPlaces(deeper)));
     }
-    return node.path(id);
+
+    List<JsonNode> contentsOf(String part) {
+      List<JsonNode> found = new ArrayList<>();
+      if (shape.isObject()) {
+        found.add(node.path(part));
+      } else if (shape.kind().equals(TypeShape.ENUM)) {
+        if (part.equals(node.textValue()) || part.endsWith("=" + node)) {
+          found.add(node);
+        }
+      } else if (shape.isChoice()) {
+        found.add(subtype(part));
+      } else if (part.equals(TypeShape.KEY)) {
+        names(node).forEach(key -> found.add(JsonNodeFactory.instance.textNode(key)));
+      } else {
+        node.forEach(found::add);
+      }
+      found.removeIf(JsonNode::isMissingNode);
+      return found;
+    }
+
+    /** The id of a subtype is a property of its object, or wraps it in an array or an object. */
+    private JsonNode subtype(String id) {
+      if (node.isArray() && id.equals(node.path(0).textValue())) {
+        return node.path(1);
+      }
+      JsonNode property = node.path(shape.kind().substring(TypeShape.ONE_OF.length()));
+      if (property.isMissingNode()) {
+        return node.path(id);
+      }
+      return id.equals(property.textValue()) ? node : MissingNode.getInstance();
+    }
   }
 
   private JsonNode tree(byte[] payload) {

@@ -71,7 +71,8 @@ public final class RecordingFile {
       if (!mayWrite) {
         throw new AssertionError(
             ("This build is compatible, but %s lacks %s. If you have changed nothing, the examples"
-                    + " differ from run to run. Otherwise add what is new with: %s")
+                 + " differ from run to run. A new example records the present code, so it cannot"
+                 + " show an edit that you have already made. Add what is new with: %s")
                 .formatted(file, String.join(" and ", verdict.additions()), command(WRITE)));
       }
       write(verdict.text());

@@ -8,7 +8,6 @@ import io.pekkoraft.testkit.compatibility.StoredType.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -129,11 +128,8 @@ final class ReplicatedBuild implements CheckedBuild {
 
   private Stream<Class<?>> classesIn(
       List<RecordedRun> runs, Function<RecordedRun, List<RecordedValue>> part) {
-    return runs.stream()
-        .flatMap(run -> part.apply(run).stream())
-        .distinct()
-        .flatMap(value -> values.tryRead(value).stream())
-        .flatMap(value -> value instanceof Optional<?> maybe ? maybe.stream() : Stream.of(value))
+    return values
+        .contents(runs.stream().flatMap(run -> part.apply(run).stream()))
         .map(DeclaredClasses::of);
   }
 

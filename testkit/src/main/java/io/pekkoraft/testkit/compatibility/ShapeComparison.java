@@ -3,36 +3,36 @@ package io.pekkoraft.testkit.compatibility;
 import io.pekkoraft.testkit.compatibility.StoredType.Role;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * Compares the recorded shape of a class with its present one.
  *
- * <p>Any code can send any value of a command, so a command must not gain a value. States and
- * replies come only from handlers. They may gain constants and subtypes with a new version, because
- * {@link HistoryCheck} shows that the earlier handlers do not use them.
+ * <p>Any code can send any value of a command, so a command must not gain a value, unless it waits
+ * for a new version. States and replies come only from handlers. They may gain constants and
+ * subtypes with a new version, because the examples show that the earlier handlers do not use them.
  */
 final class ShapeComparison {
 
-  /** A step from a present shape into one of its parts. */
-  record PathStep(TypeShape shape, String part) {}
-
   /**
-   * A field that a command has gained, and that the recorded code drops.
+   * A field, constant or subtype that is safe as long as the recorded version does not use it.
    *
-   * @param paths the places at which the command can contain the field's class
+   * @param owner the simple name of the class that has gained it
    */
-  record AddedField(String name, List<List<PathStep>> paths) {}
+  record Addition(String owner, String part, boolean isField) {
+    String name() {
+      return owner + "." + part;
+    }
+  }
 
   private final StoredType type;
   private final int nextVersion;
   private final boolean hasNextVersion;
   private final String place;
   private final List<Incompatibility> findings = new ArrayList<>();
-  private final Map<String, AddedField> addedFields = new LinkedHashMap<>();
+  private final Set<Addition> additions = new LinkedHashSet<>();
 
   /**
    * @param nextVersion the version after the newest recorded one
@@ -42,18 +42,18 @@ final class ShapeComparison {
     this.nextVersion = nextVersion;
     this.hasNextVersion = hasNextVersion;
     place = "the " + now.role().word() + " " + now.className();
-    compare(recorded.shape(), now.shape(), now.simpleName(), List.of());
+    compare(recorded.shape(), now.shape(), now.simpleName());
   }
 
   List<Incompatibility> findings() {
     return findings;
   }
 
-  Collection<AddedField> addedFields() {
-    return addedFields.values();
+  Collection<Addition> additions() {
+    return additions;
   }
 
-  private void compare(TypeShape before, TypeShape now, String name, List<PathStep> path) {
+  private void compare(TypeShape before, TypeShape now, String name) {
     if (!before.kind().equals(now.kind()) && !(before.isObject() && now.isObject())) {
       findings.add(changedType(name, before, now));
       return;
@@ -68,17 +68,24 @@ final class ShapeComparison {
         .forEach(
             (part, shape) -> {
               String inner = now.isObject() || now.isChoice() ? now.className() + "." + part : name;
-              var deeper =
-                  Stream.concat(path.stream(), Stream.of(new PathStep(now, part))).toList();
               TypeShape recorded = before.parts().get(part);
               if (recorded != null) {
-                compare(recorded, shape, inner, deeper);
-              } else if (now.isChoice()) {
-                addedChoice(inner, now.kind().equals(TypeShape.ENUM) ? "constant" : "subtype");
-              } else {
-                addedField(before, shape, inner, deeper);
+                compare(recorded, shape, inner);
+              } else if (type.since() < nextVersion) { // otherwise old members never read it
+                added(before, shape, new Addition(now.className(), part, !now.isChoice()));
               }
             });
+  }
+
+  private void added(TypeShape before, TypeShape shape, Addition addition) {
+    if (addition.isField()) {
+      addedField(before, shape, addition);
+      return;
+    }
+    addedChoice(addition.name(), before.kind().equals(TypeShape.ENUM) ? "constant" : "subtype");
+    if (type.role() != Role.COMMAND) {
+      additions.add(addition);
+    }
   }
 
   private void addedChoice(String name, String noun) {
@@ -104,7 +111,8 @@ final class ShapeComparison {
     }
   }
 
-  private void addedField(TypeShape before, TypeShape shape, String name, List<PathStep> path) {
+  private void addedField(TypeShape before, TypeShape shape, Addition field) {
+    String name = field.name();
     String change = "The field %s is new in %s.".formatted(name, place);
     if (before.kind().equals(TypeShape.STRICT_OBJECT) && !shape.omitsNull()) {
       findings.add(
@@ -126,11 +134,8 @@ final class ShapeComparison {
               .safeIf("no recorded version ever replies with this class", name));
     } else if (type.role() == Role.COMMAND && before.kind().equals(TypeShape.STRICT_OBJECT)) {
       addedChoice(name, "field");
-    } else if (type.role() == Role.COMMAND) {
-      addedFields
-          .computeIfAbsent(name, key -> new AddedField(key, new ArrayList<>()))
-          .paths()
-          .add(path);
+    } else {
+      additions.add(field);
     }
   }
 
@@ -151,7 +156,7 @@ final class ShapeComparison {
                 + " differ.",
             "Keep the field. To rename it only in the code, keep its stored name with"
                 + " @JsonProperty.")
-        .safeIf("the released code does not use the field", name);
+        .safeIf("the released code does not use the field, or also reads it by its new name", name);
   }
 
   private Incompatibility changedType(String name, TypeShape before, TypeShape now) {

@@ -4,20 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import io.pekkoraft.api.Codec;
-import io.pekkoraft.testkit.compatibility.ShapeComparison.PathStep;
+import io.pekkoraft.testkit.compatibility.ShapeComparison.Addition;
 import io.pekkoraft.testkit.workload.BytesText;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
@@ -79,11 +80,15 @@ final class StoredValues {
 
   /** Serializes a value. With Jackson, equal values get the same bytes in every JVM. */
   RecordedValue write(Object value) {
-    Stored stored = new Stored(codec.toBytes(value));
+    // Pekko wraps the bytes of an Optional's value, so its maps are sorted by a round trip.
+    Object sorted = value instanceof Optional<?> maybe ? maybe.map(it -> read(write(it))) : value;
+    Stored stored = new Stored(codec.toBytes(sorted));
     JacksonTrees jackson = jacksonFor(value.getClass());
     String name = StoredType.simpleName(DeclaredClasses.of(value).getName());
     if (jackson != null) {
-      byte[] payload = jackson.sorted(value);
+      byte[] payload = // an ActorRef needs the actor system
+          Serialization$.MODULE$.withTransportInformation(
+              serialization.system(), () -> jackson.sorted(value));
       return RecordedValue.of(name + " " + jackson.text(payload), stored.with(payload));
     }
     // Any other toString may show an identity hash code, or the order of a set.
@@ -114,6 +119,14 @@ final class StoredValues {
     }
   }
 
+  /** Reads the values that can be read, and unwraps each {@code Optional}. */
+  Stream<Object> contents(Stream<RecordedValue> values) {
+    return values
+        .distinct()
+        .flatMap(value -> tryRead(value).stream())
+        .flatMap(value -> value instanceof Optional<?> maybe ? maybe.stream() : Stream.of(value));
+  }
+
   TypeShape shape(Class<?> type) {
     JacksonTrees jackson = jacksonFor(type);
     if (jackson != null) {
@@ -124,7 +137,7 @@ final class StoredValues {
 
   /**
    * Another serializer than Jackson may write equal sets in different orders. Its values are the
-   * same if they have the same bytes in any order, and are equal if their class can tell.
+   * same if they have the same bytes in any order, and are then equal or written alike.
    */
   boolean areSame(RecordedValue one, RecordedValue other) {
     if (one.hasBytesOf(other)) {
@@ -138,13 +151,19 @@ final class StoredValues {
     if (value == null || jacksonFor(value.getClass()) != null) {
       return false;
     }
-    boolean hasEquals = Objects.deepEquals(value, read(one));
-    return !hasEquals || Objects.deepEquals(value, tryRead(other).orElse(null));
+    Object otherValue = tryRead(other).orElse(null);
+    if (value instanceof Optional<?> maybe && otherValue instanceof Optional<?> otherMaybe) {
+      return maybe.isPresent()
+          && otherMaybe.isPresent()
+          && areSame(write(maybe.get()), write(otherMaybe.get()));
+    }
+    return otherValue != null
+        && (Objects.deepEquals(value, otherValue) || write(value).hasBytesOf(write(otherValue)));
   }
 
   /**
-   * Returns whether this build writes a value as the recorded one did. It ignores the fields that
-   * only one of them has.
+   * Returns whether this build writes a value as the recorded one did. It ignores added and removed
+   * fields.
    *
    * @param value what this build reads from {@code recorded}
    */
@@ -158,14 +177,28 @@ final class StoredValues {
     Stored now = new Stored(rewritten.bytes());
     return before.manifest.equals(now.manifest)
         && (before.serializer == now.serializer
-            ? jackson.agree(before.payload(), now.payload())
+            ? jackson.agree(before.payload(), now.payload(), shape(value.getClass()))
             : BUILT_IN.contains(before.serializer) && BUILT_IN.contains(now.serializer));
   }
 
-  /** Returns the value as code reads it that does not know the field at the paths. */
-  RecordedValue without(Object value, List<List<PathStep>> paths) {
+  /** Returns the value as code reads it that does not know the field. */
+  RecordedValue without(Object value, TypeShape shape, Addition field) {
     JacksonTrees jackson = Objects.requireNonNull(jacksonFor(value.getClass()));
     Stored stored = new Stored(write(value).bytes());
-    return write(codec.fromBytes(stored.with(jackson.without(stored.payload(), paths))));
+    return write(codec.fromBytes(stored.with(jackson.without(stored.payload(), shape, field))));
+  }
+
+  /** Returns whether the value has the constant or subtype, or needs the field to stay the same. */
+  boolean uses(Object value, TypeShape shape, Addition addition) {
+    RecordedValue whole = write(value);
+    if (!addition.isField()) {
+      return Objects.requireNonNull(jacksonFor(value.getClass()))
+          .contains(new Stored(whole.bytes()).payload(), shape, addition);
+    }
+    try {
+      return !whole.hasBytesOf(without(value, shape, addition));
+    } catch (Exception isRequired) { // Scala throws checked exceptions without declaring them
+      return true;
+    }
   }
 }

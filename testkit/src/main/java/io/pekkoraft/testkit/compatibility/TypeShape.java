@@ -24,7 +24,11 @@ record TypeShape(
 
   static final String ENUM = "enum";
   static final String CONSTANT = "constant";
-  static final String ONE_OF = "one of";
+  static final String ONE_OF = "one of by ";
+
+  /** Stands for the type with the same {@code className} that contains this place. */
+  static final String RECURSIVE = "recursive";
+
   static final String UNKNOWN = "unknown shape";
   static final String KEY = "key";
   static final String ELEMENT = "each";
@@ -35,6 +39,12 @@ record TypeShape(
 
   boolean isObject() {
     return kind.equals(OBJECT) || kind.equals(STRICT_OBJECT);
+  }
+
+  /** Returns whether this type, or one that it contains, has a field with the name. */
+  boolean hasField(String name) {
+    return (isObject() && parts.containsKey(name))
+        || parts.values().stream().anyMatch(part -> part.hasField(name));
   }
 
   /** Returns whether the parts are alternatives: enum constants or subtypes. */

@@ -104,13 +104,7 @@ class RecordedShapesTest {
                 content: one of by kind
                   box: object
                     parts: list
-                      each: one of by kind
-                        box: recursive
-                        item: object
-                          sku: String
-                          tags: set
-                            each: String
-                          weight: int
+                      each: recursive
                   item: object
                     sku: String
                     tags: set
