@@ -20,13 +20,16 @@ final class ForwardCheck {
           + " good";
 
   private final ReplicatedBuild build;
+  private final List<?> examples;
   private final StoredValues values;
   private final RecordedBuild recorded;
   private final int version;
   private final List<Incompatibility> findings = new ArrayList<>();
 
-  ForwardCheck(ReplicatedBuild build, StoredValues values, RecordedBuild recorded) {
+  ForwardCheck(
+      ReplicatedBuild build, List<?> examples, StoredValues values, RecordedBuild recorded) {
     this.build = build;
+    this.examples = examples;
     this.values = values;
     this.recorded = recorded;
     version = recorded.newestVersion();
@@ -134,12 +137,14 @@ final class ForwardCheck {
   private void checkUnused(StoredType type, Addition field) {
     List<RecordedValue> whole = build.examples(version);
     List<RecordedValue> dropped = new ArrayList<>();
+    boolean isSet = false;
     List<Step> withField;
     List<Step> withoutField;
     try {
       for (RecordedValue example : whole) {
         Object command = values.read(example);
         boolean hasField = DeclaredClasses.of(command).getName().equals(type.className());
+        isSet |= hasField && values.uses(command, type.shape(), field);
         dropped.add(hasField ? values.without(command, type.shape(), field) : example);
       }
       withField = build.run(version, whole).steps();
@@ -155,7 +160,7 @@ final class ForwardCheck {
                   "it is a renamed field that the released code reads by this name", field.name()));
       return;
     }
-    if (whole.equals(dropped)) {
+    if (!isSet) {
       findings.add(
           Incompatibility.of(
                   "No example sets the new field %s of the command %s."
@@ -188,7 +193,10 @@ final class ForwardCheck {
    */
   private void checkBytes(RecordedValue stored) {
     Object value = values.tryRead(stored).orElse(null); // HistoryCheck reports a failure
-    if (value == null || values.isWrittenAlike(stored, value)) {
+    // A command may come back changed, as a time with an offset does, so its example counts too.
+    if (value == null
+        || Stream.concat(Stream.of(value), examples.stream().filter(value.getClass()::isInstance))
+            .anyMatch(candidate -> values.isWrittenAlike(stored, candidate))) {
       return;
     }
     String name = DeclaredClasses.of(value).getName();

@@ -140,7 +140,8 @@ final class JacksonShapes {
     }
     boolean isSet =
         type.isTypeOrSubTypeOf(Set.class) || type.isTypeOrSubTypeOf(scala.collection.Set.class);
-    TypeShape shape = named(type.isMapLikeType() ? "map" : isSet ? "set" : "list", type);
+    TypeShape shape =
+        named(type.isMapLikeType() ? "map" : isSet ? TypeShape.SET : TypeShape.LIST, type);
     if (type.isMapLikeType()) {
       put(shape, TypeShape.KEY, ofExactly(type.getKeyType(), null));
     }
@@ -164,6 +165,13 @@ final class JacksonShapes {
     }
     DeserializationConfig config = mapper.getDeserializationConfig();
     BeanDescription read = config.introspect(type);
+    JavaType created =
+        config
+            .getAnnotationIntrospector()
+            .refineDeserializationType(config, read.getClassInfo(), type);
+    if (!created.hasRawClass(type.getRawClass())) { // @JsonDeserialize(as = ...)
+      return ofExactly(created, null);
+    }
     var ignored = config.getDefaultPropertyIgnorals(type.getRawClass(), read.getClassInfo());
     boolean isStrict =
         config.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

@@ -135,7 +135,7 @@ final class ReplicatedBuild implements CheckedBuild {
 
   @Override
   public List<Incompatibility> unreadableFor(RecordedBuild recorded) {
-    return new ForwardCheck(this, values, recorded).findings();
+    return new ForwardCheck(this, examples, values, recorded).findings();
   }
 
   @Override

@@ -56,7 +56,9 @@ final class ShapeComparison {
   private void compare(TypeShape before, TypeShape now, String name) {
     if (!before.kind().equals(now.kind()) && !(before.isObject() && now.isObject())) {
       findings.add(changedType(name, before, now));
-      return;
+      if (!before.isCollection() || !now.isCollection()) {
+        return;
+      }
     }
     for (String part : before.parts().keySet()) {
       if (!now.parts().containsKey(part)) {

@@ -22,6 +22,8 @@ record TypeShape(
   /** An object that cannot be read if it has an unknown field. */
   static final String STRICT_OBJECT = "strict object";
 
+  static final String LIST = "list";
+  static final String SET = "set";
   static final String ENUM = "enum";
   static final String CONSTANT = "constant";
   static final String ONE_OF = "one of by ";
@@ -39,6 +41,10 @@ record TypeShape(
 
   boolean isObject() {
     return kind.equals(OBJECT) || kind.equals(STRICT_OBJECT);
+  }
+
+  boolean isCollection() {
+    return kind.equals(LIST) || kind.equals(SET);
   }
 
   /** Returns whether this type, or one that it contains, has a field with the name. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
@@ -15,12 +16,14 @@ import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.Update;
 import io.pekkoraft.testkit.client.ReplicatedClients;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
@@ -462,5 +465,66 @@ class ReleaseSequencesTest {
     var verdict = check(null, sum(Define.class, (sum, c) -> sum), new Define(new Always()));
 
     assertThat(verdict.text()).containsOnlyOnce("$Once: ");
+  }
+
+  record Remind(OffsetDateTime time) implements Cbor {}
+
+  @Test
+  void an_example_may_come_back_changed_as_a_time_with_an_offset_does() {
+    var definition = sum(Remind.class, (sum, c) -> c.time().toEpochSecond());
+    Remind example = new Remind(OffsetDateTime.parse("2027-01-01T10:00+01:00"));
+
+    String text = check(null, definition, example).text();
+
+    assertThat(check(text, definition, example))
+        .isEqualTo(new BuildVerdict(List.of(), text, List.of()));
+  }
+
+  interface Parcel1 {
+    enum Size implements Cbor {
+      SMALL
+    }
+
+    @JsonDeserialize(as = Box.class)
+    interface Content {}
+
+    record Box(Size size) implements Content {}
+
+    record Send(Content content) implements Cbor {}
+
+    record SendAll(List<Size> sizes) implements Cbor {}
+  }
+
+  interface Parcel2 {
+    enum Size implements Cbor {
+      SMALL,
+      LARGE
+    }
+
+    @JsonDeserialize(as = Box.class)
+    interface Content {}
+
+    record Box(Size size) implements Content {}
+
+    record Send(Content content) implements Cbor {}
+
+    record SendAll(Set<Size> sizes) implements Cbor {}
+  }
+
+  @Test
+  void a_new_constant_is_found_alone_behind_an_interface_and_in_a_changed_collection() {
+    assertThat(changes(Parcel1.Size.SMALL, Parcel2.Size.SMALL)).containsExactly("Size.LARGE");
+    assertThat(
+            changes(
+                new Parcel1.Send(new Parcel1.Box(Parcel1.Size.SMALL)),
+                new Parcel2.Send(new Parcel2.Box(Parcel2.Size.SMALL))))
+        .containsExactly("Size.LARGE");
+    assertThat(changes(new Parcel1.SendAll(List.of()), new Parcel2.SendAll(Set.of())))
+        .containsExactly("SendAll.sizes", "Size.LARGE");
+  }
+
+  private static List<String> changes(Object before, Object now) {
+    var first = check(null, sum(before.getClass(), (sum, c) -> sum), before);
+    return names(check(forNext(first), sum(now.getClass(), (sum, c) -> sum), now));
   }
 }
