@@ -228,13 +228,18 @@ class ChangedBuildIT {
     confirmedWays.add(way);
   }
 
-  /** Waits for the advice in the readiness check, the failure of a read, and the log. */
+  /**
+   * Waits for the advice in the readiness check, the failure of a read, and the log. Only the log
+   * is sure to have the advice for a command, because a stopped member soon receives a snapshot and
+   * stops at that.
+   */
   private void awaitAdvice(String advice, String... ids) {
     for (String id : ids) {
       System.out.println(id + " is " + await(id, "health", answer -> answer.contains(advice)));
       System.out.println(id + " read " + await(id, "state", answer -> answer.contains(advice)));
       assertThat(processes.get(id).output().lines())
-          .anyMatch(line -> line.contains("ERROR") && line.contains(advice));
+          .anyMatch(line -> line.contains("ERROR") && line.contains(advice))
+          .noneMatch(line -> line.contains("RaftGroup.skip"));
     }
   }
 
