@@ -73,7 +73,12 @@ public record BuildVerdict(List<Incompatibility> findings, String text, List<Str
       // An accepted change may alter the bytes, which the next check takes from the last run.
       boolean mayDiffer = end == runs.size() && !findings.isEmpty();
       if (isNew || mayDiffer || !hasCommands(build, runs.get(end - 1), examples)) {
-        runs.add(end, build.run(version, examples));
+        RecordedRun run = build.run(version, examples);
+        if (!isNew && run.startsWith(runs.get(end - 1))) {
+          runs.set(end - 1, run);
+        } else {
+          runs.add(end, run);
+        }
         additions.add(isNew ? "version " + version : "the present examples");
       }
     }

@@ -48,7 +48,7 @@ record BytesBuild(Supplier<? extends StateMachine> machines, List<byte[]> comman
     for (int i = 0; i < examples.size(); i++) {
       try {
         var unused = replay.apply(examples.get(i));
-      } catch (RuntimeException tooEarly) {
+      } catch (Exception | AssertionError tooEarly) {
         return i;
       }
     }

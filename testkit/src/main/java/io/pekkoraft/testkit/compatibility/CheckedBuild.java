@@ -57,6 +57,9 @@ interface CheckedBuild {
     Replay(CheckedBuild build, int version) {
       this.build = build;
       machine = build.newMachine();
+      for (int earlier = 2; earlier < version; earlier++) { // a group leaves out no version
+        machine.useVersion(earlier);
+      }
       StandaloneLog.useVersion(protocol, machine, version);
     }
 

@@ -25,6 +25,7 @@ final class ForwardCheck {
   private final RecordedBuild recorded;
   private final int version;
   private final List<Incompatibility> findings = new ArrayList<>();
+  private final Set<String> classesWithNewFormat = new HashSet<>();
 
   ForwardCheck(
       ReplicatedBuild build, List<?> examples, StoredValues values, RecordedBuild recorded) {
@@ -35,17 +36,14 @@ final class ForwardCheck {
     version = recorded.newestVersion();
   }
 
-  /** Returns one finding for each name, since several classes can contain one changed type. */
+  /** Findings may share a name. All are returned, because the user accepts them together. */
   List<Incompatibility> findings() {
     List<StoredType> types = build.types(recorded.runs());
     types.forEach(this::checkType);
     RecordedRun last = recorded.lastRun();
     Stream.concat(last.commands().stream(), last.states().stream()).forEach(this::checkBytes);
     checkClasses(types);
-    Set<Object> seen = new HashSet<>();
-    return findings.stream()
-        .filter(it -> seen.add(it.waiver() == null ? it.change() : it.waiver().name()))
-        .toList();
+    return findings.stream().distinct().toList();
   }
 
   private static Optional<StoredType> find(List<StoredType> types, Role role, String className) {
@@ -106,7 +104,9 @@ final class ForwardCheck {
     if (written(type.role())
         .filter(value -> DeclaredClasses.of(value).getName().equals(type.className()))
         .anyMatch(value -> values.uses(value, type.shape(), addition))) {
-      findings.add(writtenTooEarly(type.role(), addition.name(), addition.name()));
+      findings.add(
+          writtenTooEarly(
+              type.role(), addition.name() + " in " + type.className(), addition.name()));
     }
   }
 
@@ -193,13 +193,16 @@ final class ForwardCheck {
    */
   private void checkBytes(RecordedValue stored) {
     Object value = values.tryRead(stored).orElse(null); // HistoryCheck reports a failure
-    // A command may come back changed, as a time with an offset does, so its example counts too.
+    // A command may come back changed, so its example counts too.
     if (value == null
         || Stream.concat(Stream.of(value), examples.stream().filter(value.getClass()::isInstance))
             .anyMatch(candidate -> values.isWrittenAlike(stored, candidate))) {
       return;
     }
     String name = DeclaredClasses.of(value).getName();
+    if (!classesWithNewFormat.add(name)) {
+      return;
+    }
     findings.add(
         Incompatibility.of(
                 "%s is written with another serializer, manifest or format.\n    recorded: %s\n    now:      %s"

@@ -19,9 +19,11 @@ import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,6 +45,8 @@ final class JacksonShapes {
   /** The supertypes that contain it. Listing n subtypes again at each level takes n! lines. */
   private final Set<JavaType> enclosingChoices = new HashSet<>();
 
+  private final Map<String, Class<?>> bySimpleName = new HashMap<>();
+
   private JacksonShapes(ObjectMapper mapper) {
     this.mapper = mapper;
     provider = mapper.getSerializerProviderInstance();
@@ -56,8 +60,11 @@ final class JacksonShapes {
     }
   }
 
-  private static TypeShape named(String kind, JavaType type) {
-    return new TypeShape(kind, new TreeMap<>(), type.getRawClass().getSimpleName(), false);
+  private TypeShape named(String kind, JavaType type) {
+    Class<?> raw = type.getRawClass();
+    boolean isFirst = bySimpleName.computeIfAbsent(raw.getSimpleName(), unused -> raw).equals(raw);
+    String name = isFirst ? raw.getSimpleName() : raw.getName().replace('$', '.');
+    return new TypeShape(kind, new TreeMap<>(), name, false);
   }
 
   /**

@@ -14,6 +14,9 @@ import io.pekkoraft.testkit.compatibility.ShapeComparison.Addition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -132,7 +135,18 @@ final class JacksonTrees {
       }
       return one.size() == other.size() && unmatched.isEmpty();
     }
-    return one.equals(other);
+    return one.equals(other) || isSameTimeInUtc(one, other);
+  }
+
+  /** Jackson reads a time with an offset as UTC, and so writes it back differently. */
+  private static boolean isSameTimeInUtc(JsonNode one, JsonNode other) {
+    try {
+      return OffsetDateTime.parse(one.asText())
+          .withOffsetSameInstant(ZoneOffset.UTC)
+          .equals(OffsetDateTime.parse(other.asText()));
+    } catch (DateTimeParseException notTimes) {
+      return false;
+    }
   }
 
   private static boolean isDefault(JsonNode node) {

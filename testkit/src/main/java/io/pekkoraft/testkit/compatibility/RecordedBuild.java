@@ -3,9 +3,9 @@ package io.pekkoraft.testkit.compatibility;
 import java.util.List;
 
 /**
- * The content of a file. Runs are only ever added, because a log can hold the commands of any
- * earlier build. The types are those of the newest recorded build, because that one runs beside the
- * next.
+ * The content of a file. Runs are only ever added or extended, because a log can hold the commands
+ * of any earlier build. The types are those of the newest recorded build, because that one runs
+ * beside the next.
  *
  * @param runs at least one, with rising versions
  */

@@ -8,6 +8,14 @@ record RecordedRun(int version, RecordedValue empty, List<Step> steps) {
 
   record Step(RecordedValue command, RecordedValue reply, RecordedValue state) {}
 
+  /** Returns whether this run has all that an earlier run of its version has recorded. */
+  boolean startsWith(RecordedRun earlier) {
+    int count = earlier.steps.size();
+    return empty.equals(earlier.empty)
+        && steps.size() >= count
+        && steps.subList(0, count).equals(earlier.steps);
+  }
+
   List<RecordedValue> commands() {
     return steps.stream().map(Step::command).toList();
   }

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -113,7 +114,9 @@ public final class RecordingFile {
       }
     }
     if (canAcceptAll) {
-      report.append("\n\nTo accept, run: ").append(command(String.join(",", names)));
+      report
+          .append("\n\nTo accept, run: ")
+          .append(command(String.join(",", new LinkedHashSet<>(names))));
     }
     if (hasFile) {
       report.append(

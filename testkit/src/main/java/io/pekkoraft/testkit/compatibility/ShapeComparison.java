@@ -19,7 +19,7 @@ final class ShapeComparison {
   /**
    * A field, constant or subtype that is safe as long as the recorded version does not use it.
    *
-   * @param owner the simple name of the class that has gained it
+   * @param owner the {@link TypeShape#className} of the class that has gained it
    */
   record Addition(String owner, String part, boolean isField) {
     String name() {
@@ -69,7 +69,9 @@ final class ShapeComparison {
     now.parts()
         .forEach(
             (part, shape) -> {
-              String inner = now.isObject() || now.isChoice() ? now.className() + "." + part : name;
+              String inContainer = part.equals(TypeShape.KEY) ? name + "." + part : name;
+              String inner =
+                  now.isObject() || now.isChoice() ? now.className() + "." + part : inContainer;
               TypeShape recorded = before.parts().get(part);
               if (recorded != null) {
                 compare(recorded, shape, inner);

@@ -11,7 +11,8 @@ import java.util.TreeMap;
  *     int}
  * @param parts the fields, constants or subtypes by their serialized names, or the {@link #KEY} and
  *     the {@link #ELEMENT} of a container
- * @param className the simple name of the class, for messages. It is empty in a recorded shape
+ * @param className the simple name of the class, or its full name if another class in the whole
+ *     shape has that simple name already. It is empty in a recorded shape
  * @param omitsNull whether this is a field that is not written when it is null. It is false in a
  *     recorded shape
  */

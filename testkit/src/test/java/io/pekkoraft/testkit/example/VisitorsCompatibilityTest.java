@@ -89,11 +89,51 @@ class VisitorsCompatibilityTest {
         if (context.version() == 1 && new String(command, UTF_8).equals("bob")) {
           throw new IllegalArgumentException("an unknown command");
         }
+        if (context.version() == 1 && command.length == 0) {
+          throw new AssertionError("an impossible command");
+        }
         return super.apply(context, command);
       }
     }
     assertThat(BuildVerdict.of(Picky::new, EXAMPLES, null).text().split("version 2", -1))
         .extracting(run -> run.contains("bob"))
         .containsExactly(false, true);
+  }
+
+  /** Has a fee from version 2 on, which only version 3 tells. */
+  private static final class WithFee extends Visitors {
+    private final byte feeOfVersion2;
+    private byte fee;
+
+    WithFee(int feeOfVersion2) {
+      this.feeOfVersion2 = (byte) feeOfVersion2;
+    }
+
+    @Override
+    public int newestVersion() {
+      return 3;
+    }
+
+    @Override
+    public void useVersion(int version) {
+      if (version == 2) {
+        fee = feeOfVersion2;
+      }
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      return new byte[] {context.version() == 3 ? fee : 0};
+    }
+  }
+
+  @Test
+  void a_version_is_reached_through_all_earlier_ones_as_in_a_group() {
+    String recorded = BuildVerdict.of(() -> new WithFee(1), EXAMPLES, null).text();
+
+    assertThat(BuildVerdict.of(() -> new WithFee(2), EXAMPLES, recorded).findings())
+        .singleElement()
+        .asString()
+        .contains("in version 3 has changed");
   }
 }

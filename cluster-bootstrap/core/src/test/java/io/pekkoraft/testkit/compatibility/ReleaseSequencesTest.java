@@ -527,4 +527,143 @@ class ReleaseSequencesTest {
     var first = check(null, sum(before.getClass(), (sum, c) -> sum), before);
     return names(check(forNext(first), sum(now.getClass(), (sum, c) -> sum), now));
   }
+
+  interface Twins1 {
+    record Order(Status status) {
+      enum Status {
+        OPEN
+      }
+    }
+
+    record Payment(Status status) {
+      enum Status {
+        OPEN,
+        FAILED
+      }
+    }
+
+    record Both(Order order, Payment payment) implements Cbor {}
+  }
+
+  interface Twins2 {
+    record Order(Status status) {
+      enum Status {
+        OPEN,
+        FAILED,
+        VOID
+      }
+    }
+
+    record Payment(Status status) {
+      enum Status {
+        OPEN,
+        FAILED,
+        VOID
+      }
+    }
+
+    record Both(Order order, Payment payment) implements Cbor {}
+  }
+
+  private static final Twins1.Both TWINS_1 =
+      new Twins1.Both(
+          new Twins1.Order(Twins1.Order.Status.OPEN),
+          new Twins1.Payment(Twins1.Payment.Status.FAILED));
+  private static final Twins2.Both TWINS_2 =
+      new Twins2.Both(
+          new Twins2.Order(Twins2.Order.Status.OPEN),
+          new Twins2.Payment(Twins2.Payment.Status.FAILED));
+
+  @Test
+  void two_types_with_one_simple_name_are_accepted_separately() {
+    assertThat(changes(TWINS_1, TWINS_2))
+        .containsExactly(
+            "Status.FAILED",
+            "Status.VOID",
+            Twins2.Payment.Status.class.getCanonicalName() + ".VOID");
+  }
+
+  @Test
+  void a_type_may_gain_a_constant_that_another_type_with_its_simple_name_uses() {
+    var first = check(null, cell(n -> TWINS_1, n -> n), new Put(1));
+
+    assertThat(names(check(forNext(first), withVersion2(n -> TWINS_2, n -> n), new Put(1))))
+        .isEmpty();
+  }
+
+  interface Till1 {
+    enum Way {
+      CASH
+    }
+
+    record Pay(long amount, Way way) implements Cbor {}
+
+    record State(Way last) implements Cbor {}
+
+    record Rates(Map<Integer, Integer> rates) implements Cbor {}
+  }
+
+  interface Till2 {
+    enum Way {
+      CASH,
+      CARD
+    }
+
+    record Pay(long amount, Way way) implements Cbor {}
+
+    record State(Way last) implements Cbor {}
+
+    record Rates(Map<Long, Long> rates) implements Cbor {}
+  }
+
+  @Test
+  void every_change_with_one_name_is_shown_before_the_name_is_accepted() {
+    var first =
+        check(
+            null,
+            Replicated.of(
+                "till",
+                new Till1.State(Till1.Way.CASH),
+                Till1.Pay.class,
+                (s, c) -> new Till1.State(c.way())),
+            new Till1.Pay(1, Till1.Way.CASH));
+    var edited =
+        Replicated.of(
+            "till",
+            new Till2.State(Till2.Way.CASH),
+            Till2.Pay.class,
+            (s, c) -> new Till2.State(c.amount() > 50 ? Till2.Way.CARD : c.way()));
+
+    var second = check(forNext(first), edited, new Till2.Pay(100, Till2.Way.CASH));
+
+    assertThat(second.findings())
+        .extracting(Incompatibility::change)
+        .anyMatch(change -> change.contains("Way.CARD is new, and the command"))
+        .anyMatch(change -> change.contains("Version 1 writes a state with Way.CARD"));
+  }
+
+  @Test
+  void the_keys_and_the_values_of_a_map_are_accepted_separately() {
+    assertThat(changes(new Till1.Rates(Map.of()), new Till2.Rates(Map.of())))
+        .containsExactly("Rates.rates", "Rates.rates.key");
+  }
+
+  @Test
+  void an_example_at_the_end_of_the_list_does_not_repeat_the_others_in_the_file() {
+    var definition = twoVersions(amount -> amount);
+    String first = check(null, definition, 1L).text();
+
+    String longer = check(first, definition, 1L, 2L).text();
+
+    assertThat(longer).isEqualTo(check(null, definition, 1L, 2L).text());
+    assertThat(check(longer, definition, 1L).text()).contains("command 2");
+    assertThat(check(longer, definition, 1L, 3L, 4L).text()).contains("command 2");
+  }
+
+  @Test
+  void an_example_with_a_time_offset_can_be_replaced() {
+    OffsetDateTime time = OffsetDateTime.parse("2027-01-01T10:00+01:00");
+
+    assertThat(changes(new Remind(time), new Remind(time.plusDays(1)))).isEmpty();
+  }
 }
