@@ -83,10 +83,13 @@ public record BuildVerdict(List<Incompatibility> findings, String text, List<Str
       }
     }
     List<StoredType> types = build.types(runs);
-    String now = RecordingText.write(new RecordedBuild(build.group(), types, runs));
+    List<RecordedRun> upgrades =
+        build.upgrades(recorded == null ? List.of() : recorded.upgrades(), newest);
+    String now = RecordingText.write(new RecordedBuild(build.group(), types, runs, upgrades));
     if (recorded != null
         && !now.equals(
-            RecordingText.write(new RecordedBuild(build.group(), recorded.types(), runs)))) {
+            RecordingText.write(
+                new RecordedBuild(build.group(), recorded.types(), runs, upgrades)))) {
       additions.add("the present types");
     }
     return new BuildVerdict(findings, now, additions.stream().distinct().toList());

@@ -60,7 +60,18 @@ interface CheckedBuild {
       for (int earlier = 2; earlier < version; earlier++) { // a group leaves out no version
         machine.useVersion(earlier);
       }
+      useVersion(version);
+    }
+
+    void useVersion(int version) {
       StandaloneLog.useVersion(protocol, machine, version);
+    }
+
+    RecordedRun run(int version, List<RecordedValue> commands) {
+      RecordedValue before = state();
+      List<Step> steps = new ArrayList<>();
+      commands.forEach(command -> steps.add(apply(command)));
+      return new RecordedRun(version, before, steps);
     }
 
     RecordedValue state() {
@@ -74,10 +85,26 @@ interface CheckedBuild {
   }
 
   default RecordedRun run(int version, List<RecordedValue> commands) {
-    Replay replay = new Replay(this, version);
-    RecordedValue empty = replay.state();
-    List<Step> steps = new ArrayList<>();
-    commands.forEach(command -> steps.add(replay.apply(command)));
-    return new RecordedRun(version, empty, steps);
+    return new Replay(this, version).run(version, commands);
+  }
+
+  /** Continues the recorded life of a group through the versions that it does not have yet. */
+  default List<RecordedRun> upgrades(List<RecordedRun> recorded, int newest) {
+    if (newest == 1 || newest == recorded.size()) {
+      return recorded;
+    }
+    List<RecordedRun> all = new ArrayList<>(recorded);
+    Replay replay = new Replay(this, 1);
+    for (int version = 1; version <= newest; version++) {
+      if (version > 1) {
+        replay.useVersion(version);
+      }
+      if (version <= recorded.size()) {
+        var unused = replay.run(version, recorded.get(version - 1).commands());
+      } else {
+        all.add(replay.run(version, examples(version)));
+      }
+    }
+    return all;
   }
 }

@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.compatibility;
 import io.pekkoraft.testkit.compatibility.CheckedBuild.Replay;
 import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that the recorded commands and states still load, and give the recorded results. */
@@ -25,20 +26,37 @@ final class HistoryCheck {
   static Optional<Incompatibility> firstDifference(CheckedBuild build, RecordedBuild recorded) {
     HistoryCheck check = new HistoryCheck(build, recorded);
     return recorded.runs().stream()
-        .flatMap(run -> Optional.ofNullable(check.of(run)).stream())
-        .findFirst();
+        .flatMap(run -> Stream.ofNullable(check.of(run, new Replay(build, run.version()), true)))
+        .findFirst()
+        .or(() -> Optional.ofNullable(check.ofUpgrades()));
   }
 
-  private @Nullable Incompatibility of(RecordedRun run) {
-    Replay replay = new Replay(build, run.version());
+  private @Nullable Incompatibility ofUpgrades() {
+    Replay replay = new Replay(build, 1);
+    for (RecordedRun run : recorded.upgrades()) {
+      if (run.version() > 1) {
+        replay.useVersion(run.version());
+      }
+      Incompatibility found = of(run, replay, run.version() == 1);
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Incompatibility of(RecordedRun run, Replay replay, boolean isEmpty) {
     Incompatibility found =
         compareState(
             run.version(),
             run.empty(),
             replay.state(),
-            "The empty state of version " + run.version(),
-            "Leave the empty state as it was. An added field must have the value there that it gets"
-                + " when a snapshot lacks it.");
+            (isEmpty ? "The empty state of version " : "The state after the switch to version ")
+                + run.version(),
+            isEmpty
+                ? "Leave the empty state as it was. An added field must have the value there that"
+                    + " it gets when a snapshot lacks it."
+                : build.howToChangeBehavior(recorded.newestVersion() + 1));
     for (int i = 0; found == null && i < run.steps().size(); i++) {
       found = of(run.version(), run.steps().get(i), replay);
     }

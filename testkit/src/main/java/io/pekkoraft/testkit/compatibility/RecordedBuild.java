@@ -8,8 +8,11 @@ import java.util.List;
  * beside the next.
  *
  * @param runs at least one, with rising versions
+ * @param upgrades the life of one group: a run for each version, which continues from the state
+ *     that the previous one has left. It is empty while there is only one version
  */
-record RecordedBuild(String group, List<StoredType> types, List<RecordedRun> runs) {
+record RecordedBuild(
+    String group, List<StoredType> types, List<RecordedRun> runs, List<RecordedRun> upgrades) {
 
   RecordedRun lastRun() {
     return runs.get(runs.size() - 1);

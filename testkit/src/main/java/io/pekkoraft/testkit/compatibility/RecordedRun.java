@@ -3,7 +3,11 @@ package io.pekkoraft.testkit.compatibility;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What one version makes of a list of commands, from the empty state on. */
+/**
+ * What one version makes of a list of commands.
+ *
+ * @param empty the state before the first command
+ */
 record RecordedRun(int version, RecordedValue empty, List<Step> steps) {
 
   record Step(RecordedValue command, RecordedValue reply, RecordedValue state) {}

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
  */
 final class RecordingText {
   private static final String FORMAT = "format 1";
+  private static final String RUN = "version ";
+  private static final String UPGRADE = "one group in version ";
   private static final String INDENT = "  ";
   private static final String BYTES = "\\[([A-Za-z0-9+/=]*)]";
   private static final String TYPE =
@@ -45,21 +47,24 @@ final class RecordingText {
       lines.add("");
       write(lines, "", type.role().word() + " " + type.className() + since, type.shape());
     }
-    for (RecordedRun run : recording.runs()) {
-      lines.add("");
-      lines.add("version " + run.version());
-      lines.add("  empty " + run.empty().text());
-      lines.add("    bytes [%s]".formatted(run.empty().base64()));
-      for (Step step : run.steps()) {
-        lines.add("  command " + step.command().text());
-        lines.add("    reply " + step.reply().text());
-        lines.add("    state " + step.state().text());
-        lines.add(
-            "    bytes [%s] [%s] [%s]"
-                .formatted(step.command().base64(), step.reply().base64(), step.state().base64()));
-      }
-    }
+    recording.runs().forEach(run -> write(lines, RUN, "empty", run));
+    recording.upgrades().forEach(run -> write(lines, UPGRADE, "from", run));
     return String.join("\n", lines) + "\n\nend\n";
+  }
+
+  private static void write(List<String> lines, String header, String start, RecordedRun run) {
+    lines.add("");
+    lines.add(header + run.version());
+    lines.add("  " + start + " " + run.empty().text());
+    lines.add("    bytes [%s]".formatted(run.empty().base64()));
+    for (Step step : run.steps()) {
+      lines.add("  command " + step.command().text());
+      lines.add("    reply " + step.reply().text());
+      lines.add("    state " + step.state().text());
+      lines.add(
+          "    bytes [%s] [%s] [%s]"
+              .formatted(step.command().base64(), step.reply().base64(), step.state().base64()));
+    }
   }
 
   private static void write(List<String> lines, String indent, String name, TypeShape shape) {
@@ -90,13 +95,19 @@ final class RecordingText {
     }
     List<RecordedRun> runs = new ArrayList<>();
     do {
-      runs.add(run());
-    } while (!has("end"));
+      runs.add(run(Integer.parseInt(take(RUN + "([1-9]\\d{0,8})").group(1)), "empty"));
+    } while (has(RUN + ".*"));
+    List<RecordedRun> upgrades = new ArrayList<>();
+    int newest = runs.get(runs.size() - 1).version();
+    for (int version = 1; newest > 1 && version <= newest; version++) {
+      take(UPGRADE + version);
+      upgrades.add(run(version, "from"));
+    }
     take("end");
     if (has(".*")) {
       throw damaged();
     }
-    return new RecordedBuild(group, types, runs);
+    return new RecordedBuild(group, types, runs, upgrades);
   }
 
   private TypeShape shape(String kind, String indent) {
@@ -109,9 +120,8 @@ final class RecordingText {
     return shape;
   }
 
-  private RecordedRun run() {
-    int version = Integer.parseInt(take("version ([1-9]\\d{0,8})").group(1));
-    String emptyText = take("  empty(.*)").group(1);
+  private RecordedRun run(int version, String start) {
+    String emptyText = take(INDENT + start + "(.*)").group(1);
     RecordedValue empty = value(emptyText, take("    bytes " + BYTES).group(1));
     List<Step> steps = new ArrayList<>();
     while (has("  command.*")) {

@@ -19,7 +19,7 @@ public final class StandaloneLog {
 
   private StandaloneLog() {}
 
-  /** Puts a version into force, before the first command. */
+  /** Puts a version into force. */
   public static void useVersion(ProtocolState protocol, StateMachine machine, int version) {
     byte[] payload = SessionEntry.toPayload(new SessionRequest.RaiseVersion(version).toBytes(), 0);
     var unused =

@@ -95,9 +95,10 @@ class VisitorsCompatibilityTest {
         return super.apply(context, command);
       }
     }
-    assertThat(BuildVerdict.of(Picky::new, EXAMPLES, null).text().split("version 2", -1))
-        .extracting(run -> run.contains("bob"))
-        .containsExactly(false, true);
+    assertThat(BuildVerdict.of(Picky::new, EXAMPLES, null).text().split("\n\n", -1))
+        .filteredOn(run -> run.contains("bob"))
+        .extracting(run -> run.lines().findFirst().orElseThrow())
+        .containsExactly("version 2", "one group in version 2");
   }
 
   /** Has a fee from version 2 on, which only version 3 tells. */
@@ -135,5 +136,37 @@ class VisitorsCompatibilityTest {
         .singleElement()
         .asString()
         .contains("in version 3 has changed");
+  }
+
+  /** Converts its count when version 2 comes into force. */
+  private static final class Converting extends Visitors {
+    private final int factor;
+    private int count;
+
+    Converting(int factor) {
+      this.factor = factor;
+    }
+
+    @Override
+    public void useVersion(int version) {
+      count *= version == 2 ? factor : 1;
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      return Integer.toString(++count).getBytes(UTF_8);
+    }
+  }
+
+  @Test
+  void a_version_is_also_checked_on_the_state_that_the_earlier_one_has_left() {
+    String recorded = BuildVerdict.of(() -> new Converting(100), EXAMPLES, null).text();
+
+    assertThat(BuildVerdict.of(() -> new Converting(100), EXAMPLES, recorded))
+        .isEqualTo(new BuildVerdict(List.of(), recorded, List.of()));
+    assertThat(BuildVerdict.of(() -> new Converting(1000), EXAMPLES, recorded).findings())
+        .singleElement()
+        .asString()
+        .contains("in version 2 has changed", "recorded: \"401\"", "now:      \"4001\"");
   }
 }

@@ -655,7 +655,11 @@ class ReleaseSequencesTest {
 
     String longer = check(first, definition, 1L, 2L).text();
 
-    assertThat(longer).isEqualTo(check(null, definition, 1L, 2L).text());
+    String upgrades = "one group in version 1";
+    String fresh = check(null, definition, 1L, 2L).text();
+    assertThat(longer)
+        .isEqualTo(
+            fresh.substring(0, fresh.indexOf(upgrades)) + first.substring(first.indexOf(upgrades)));
     assertThat(check(longer, definition, 1L).text()).contains("command 2");
     assertThat(check(longer, definition, 1L, 3L, 4L).text()).contains("command 2");
   }
