@@ -1,4 +1,22 @@
-# Three servers of pekko-raft. docs/operations/kubernetes.md says how to use and to change this.
+# Three servers of pekko-raft. docs/operations/kubernetes.md says how to use and to change this,
+# and how to create the Secrets raft-tls and raft-token.
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: raft, labels: { app: raft } }
+data: # read by the servers at their start, and by the command raft
+  raft.conf: |
+    pekko-raft.backup.fetched-every = 1 hour # The schedule of the CronJob, for the alert RaftBackupOverdue.
+    pekko.remote.artery {
+      transport = tls-tcp
+      ssl.config-ssl-engine {
+        key-store = "/run/secrets/tls/node.p12"
+        key-store-password = ${KEY_STORE_PASSWORD}
+        key-password = ${KEY_STORE_PASSWORD}
+        trust-store = "/run/secrets/tls/authority.p12"
+        trust-store-password = ${TRUST_STORE_PASSWORD}
+      }
+    }
+---
 apiVersion: v1
 kind: Service
 metadata: { name: raft, labels: { app: raft } }
@@ -22,10 +40,13 @@ spec:
   serviceName: raft
   replicas: 3 # as many as PEKKO_RAFT_MEMBERS lists
   podManagementPolicy: Parallel # no node is ready before a majority is there
+  updateStrategy: { type: OnDelete, rollingUpdate: null } # run ./roll-out after a change: RollingUpdate can stop a member while another is down
   minReadySeconds: 10 # a rollout stops the next pod only after this one has stayed ready for so long
   selector: { matchLabels: { app: raft } }
   template:
-    metadata: { labels: { app: raft } }
+    metadata:
+      labels: { app: raft }
+      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "8080", prometheus.io/path: /metrics }
     spec:
       terminationGracePeriodSeconds: 60
       enableServiceLinks: false
@@ -51,18 +72,26 @@ spec:
             - { name: PEKKO_RAFT_HTTP_PORT, value: "8080" }
             - { name: PEKKO_RAFT_HTTP_TOKEN_FILE, value: /run/secrets/raft/token }
             - { name: PEKKO_RAFT_HTTP_CHANGE_MEMBERS, value: "true" } # asked with the token
+            - { name: PEKKO_RAFT_CONFIG, value: /etc/raft/raft.conf }
+            - { name: KEY_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: raft-tls, key: key-store-password } } }
+            - { name: TRUST_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: raft-tls, key: trust-store-password } } }
           ports: [{ name: members, containerPort: 2551 }, { name: http, containerPort: 8080 }]
           startupProbe: { httpGet: { path: /alive, port: http }, periodSeconds: 2, failureThreshold: 150 }
           livenessProbe: { httpGet: { path: /alive, port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: /ready, port: http }, periodSeconds: 2, timeoutSeconds: 2 }
           resources: { requests: { cpu: "1", memory: 1Gi }, limits: { memory: 1Gi } }
+          lifecycle: { preStop: { exec: { command: [sleep, "5"] } } } # until the Service sends no more requests
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: token, mountPath: /run/secrets/raft, readOnly: true }
+            - { name: tls, mountPath: /run/secrets/tls, readOnly: true }
+            - { name: config, mountPath: /etc/raft, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: token, secret: { secretName: raft-token } }
+        - { name: tls, secret: { secretName: raft-tls } }
+        - { name: config, configMap: { name: raft } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata: { name: data }
@@ -78,10 +107,70 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: raft }
-spec: # who speaks to port 2551 can change everything: only the nodes themselves do
+spec: # only the servers and their backups may reach remoting
   podSelector: { matchLabels: { app: raft } }
   policyTypes: [Ingress]
   ingress:
     # All ports: the members' own connections, and the answers to raft --member, take any free one.
-    - { from: [{ podSelector: { matchLabels: { app: raft } } }] }
+    - { from: [{ podSelector: { matchExpressions: [{ key: app, operator: In, values: [raft, raft-backup] }] } }] }
     - { ports: [{ port: 8080 }] }
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: raft-backups }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 50Gi } } }
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata: { name: raft-backup }
+spec:
+  schedule: "0 * * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      template:
+        metadata: { labels: { app: raft-backup } }
+        spec:
+          restartPolicy: Never
+          enableServiceLinks: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 10001
+            runAsGroup: 10001
+            fsGroup: 10001
+            fsGroupChangePolicy: OnRootMismatch
+            seccompProfile: { type: RuntimeDefault }
+          affinity:
+            podAffinity: # the first job decides the zone of the backups' volume, which a restore mounts with that of raft-0
+              preferredDuringSchedulingIgnoredDuringExecution:
+                - weight: 100
+                  podAffinityTerm:
+                    topologyKey: topology.kubernetes.io/zone
+                    labelSelector: { matchLabels: { statefulset.kubernetes.io/pod-name: raft-0 } }
+          containers:
+            - name: backup
+              image: pekko-raft:latest # yours
+              env:
+                - { name: KEY_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: raft-tls, key: key-store-password } } }
+                - { name: TRUST_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: raft-tls, key: trust-store-password } } }
+              command:
+                - sh
+                - -c
+                - | # any member will do
+                  for pod in raft-0 raft-1 raft-2; do
+                    raft backup /backups --keep 24 --member $pod.raft:2551 --config /etc/raft/raft.conf && exit
+                  done
+                  exit 1
+              resources: { requests: { cpu: 250m, memory: 768Mi }, limits: { memory: 768Mi } }
+              securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+              volumeMounts:
+                - { name: backups, mountPath: /backups }
+                - { name: tls, mountPath: /run/secrets/tls, readOnly: true }
+                - { name: config, mountPath: /etc/raft, readOnly: true }
+                - { name: tmp, mountPath: /tmp }
+          volumes:
+            - { name: backups, persistentVolumeClaim: { claimName: raft-backups } }
+            - { name: tls, secret: { secretName: raft-tls } }
+            - { name: config, configMap: { name: raft } }
+            - { name: tmp, emptyDir: {} }

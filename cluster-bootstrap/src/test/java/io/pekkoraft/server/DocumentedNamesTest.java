@@ -109,7 +109,10 @@ class DocumentedNamesTest {
     }
     Map<String, CommandLine> commands = RAFT.getSubcommands();
     if (first >= words.size()) {
-      return RAFT.getUsageMessage();
+      // An alias that names a member passes its options on to a subcommand.
+      return words.contains("--member")
+          ? helpOfRaft(List.of("raft", "health"))
+          : RAFT.getUsageMessage();
     }
     assertThat(commands).containsKey(words.get(first));
     CommandLine command = Objects.requireNonNull(commands.get(words.get(first)));

@@ -9,14 +9,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that the Kubernetes manifests match the settings that a node reads. {@code KubernetesIT}
- * validates them against a Kubernetes server.
+ * Checks that the Kubernetes manifests match the settings that a node reads, and have the same
+ * protections. {@code KubernetesIT} validates them against a Kubernetes server.
  */
 class KubernetesFileTest {
   private static final Path FILES = Path.of("../docs/operations");
@@ -42,6 +46,8 @@ class KubernetesFileTest {
   @Test
   void a_node_recognizes_every_environment_variable_in_the_manifest() throws IOException {
     Map<String, String> variables = variables(FILES.resolve("kubernetes.yaml"), "raft-2");
+    assertThat(variables.remove(Environment.FILE)).isEqualTo("/etc/raft/raft.conf");
+    variables.keySet().removeIf(name -> name.endsWith("_STORE_PASSWORD")); // read by that file
     assertThat(variables).hasSizeGreaterThan(6);
     Config node = Environment.read(variables).getConfig("pekko-raft.node");
     assertThat(node.getList("members")).hasSize(3);
@@ -67,6 +73,91 @@ class KubernetesFileTest {
                 + Path.of(pod.getString("pekko.remote.artery.ssl.config-ssl-engine.key-store"))
                     .getParent(),
             "data, mountPath: " + Path.of(pod.getString("pekko-raft.node.data-dir")).getParent());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"carts", "raft"})
+  void a_manifest_keeps_a_majority_through_rollouts_and_evictions(String name) throws IOException {
+    assertThat(object(name, "StatefulSet"))
+        .contains(
+            "podManagementPolicy: Parallel",
+            "updateStrategy: { type: OnDelete, rollingUpdate: null }",
+            "minReadySeconds: 10",
+            "terminationGracePeriodSeconds: 60",
+            "preStop:",
+            "topologyKey: kubernetes.io/hostname",
+            "startupProbe: { httpGet: { path: /alive,",
+            "livenessProbe: { httpGet: { path: /alive,",
+            "readinessProbe: { httpGet: { path: /ready,",
+            "accessModes: [ReadWriteOncePod]",
+            "prometheus.io/scrape: \"true\"")
+        .doesNotContain("persistentVolumeClaimRetentionPolicy");
+    assertThat(object(name, "PodDisruptionBudget"))
+        .contains("maxUnavailable: 1", "matchLabels: { app: " + name + " }");
+    assertThat(settings(name).getBoolean("pekko-raft.node.join")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"carts", "raft"})
+  void a_manifest_lets_only_its_own_restricted_pods_use_remoting_and_only_with_tls(String name)
+      throws IOException {
+    Config artery = settings(name).getConfig("pekko.remote.artery");
+    assertThat(artery.getString("transport")).isEqualTo("tls-tcp");
+    assertThat(artery.getString("ssl.config-ssl-engine.key-store"))
+        .isEqualTo("/run/secrets/tls/node.p12");
+    assertThat(artery.getString("ssl.config-ssl-engine.trust-store"))
+        .isEqualTo("/run/secrets/tls/authority.p12");
+    for (String kind : List.of("StatefulSet", "CronJob")) {
+      assertThat(object(name, kind))
+          .contains(
+              "{ name: tls, secret: { secretName: " + name + "-tls } }",
+              "{ name: tls, mountPath: /run/secrets/tls, readOnly: true }",
+              "{ name: " + name + "-tls, key: key-store-password }",
+              "{ name: " + name + "-tls, key: trust-store-password }",
+              "runAsNonRoot: true",
+              "seccompProfile: { type: RuntimeDefault }",
+              "allowPrivilegeEscalation: false",
+              "readOnlyRootFilesystem: true",
+              "capabilities: { drop: [ALL] }")
+          .containsPattern("memory: (\\w+) }, limits: \\{ memory: \\1 }");
+    }
+    assertThat(object(name, "NetworkPolicy").lines().map(String::strip))
+        .contains("podSelector: { matchLabels: { app: " + name + " } }")
+        .filteredOn(line -> line.startsWith("- "))
+        .containsExactly(
+            "- { from: [{ podSelector: { matchExpressions: [{ key: app, operator: In, values: [%s, %s-backup] }] } }] }"
+                .formatted(name, name),
+            "- { ports: [{ port: 8080 }] }");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"carts", "raft"})
+  void a_manifest_takes_a_backup_as_often_as_the_alert_expects(String name) throws IOException {
+    assertThat(object(name, "CronJob"))
+        .contains("schedule: \"0 * * * *\"", "labels: { app: " + name + "-backup }", "raft backup");
+    assertThat(settings(name).getDuration("pekko-raft.backup.fetched-every")).hasHours(1);
+  }
+
+  /** Returns the first object of a kind in the manifest of the carts or of the servers. */
+  private static String object(String name, String kind) throws IOException {
+    Path manifest = (name.equals("carts") ? CARTS : FILES).resolve("kubernetes.yaml");
+    return Stream.of(Files.readString(manifest).split("---\n", -1))
+        .filter(object -> object.contains("\nkind: " + kind + "\n"))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(manifest + " has no " + kind));
+  }
+
+  private static Config settings(String name) throws IOException {
+    return name.equals("carts") ? application("carts-0") : server("raft-0");
+  }
+
+  private static Config server(String pod) throws IOException {
+    Map<String, String> variables = variables(FILES.resolve("kubernetes.yaml"), pod);
+    String file = object("raft", "ConfigMap").replaceFirst("(?s).*raft.conf: \\|", "");
+    return Environment.read(variables)
+        .withFallback(ConfigFactory.parseString(file))
+        .withFallback(ConfigFactory.parseMap(variables))
+        .resolve();
   }
 
   private static Config application(String pod) throws IOException {

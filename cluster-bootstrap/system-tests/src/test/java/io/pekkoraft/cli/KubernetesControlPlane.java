@@ -20,7 +20,7 @@ import java.util.List;
  * runs.
  */
 final class KubernetesControlPlane implements AutoCloseable {
-  private static final int VOLUMES_PER_ZONE = 10;
+  private static final int VOLUMES_PER_ZONE = 13;
   private static final String CONFIG =
       """
       apiVersion: v1
@@ -83,7 +83,7 @@ final class KubernetesControlPlane implements AutoCloseable {
     for (String zone : List.of("east", "north", "west")) {
       objects.add(MACHINE.replace("ZONE", zone));
       for (int i = 0; i < VOLUMES_PER_ZONE; i++) {
-        String mode = i == 0 ? "ReadWriteOnce" : "ReadWriteOncePod";
+        String mode = i < 2 ? "ReadWriteOnce" : "ReadWriteOncePod"; // for backups, or members
         objects.add(VOLUME.replace("ZONE", zone).replace("MODE", mode));
       }
     }

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs the manual's manifests under Kubernetes' controllers and scheduler, with strict validation
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesIT {
   private static final String CARTS = "cluster-bootstrap/examples/carts/";
   private static final String MANIFEST = CARTS + "kubernetes.yaml";
+  private static final String SERVERS = "docs/operations/kubernetes.yaml";
 
   private Path home;
   private Procedure manual;
@@ -98,15 +101,20 @@ class KubernetesIT {
   }
 
   @Test
-  void the_roll_out_script_restarts_the_servers_once_their_update_strategy_is_patched()
-      throws IOException {
-    deploy("docs/operations/kubernetes.yaml");
-    assertThat(rollOut("raft").run().output()).contains("First set its updateStrategy");
-
-    cluster.type(manual.command("kubectl patch statefulset raft"));
+  void the_roll_out_script_restarts_the_servers_one_by_one() throws IOException {
+    deploy(SERVERS);
     cluster.type(manual.command("kubectl rollout restart statefulset/raft"));
     finishRollout("raft");
     assertThat(kubelets.ended()).containsExactly("raft-2", "raft-1", "raft-0");
+  }
+
+  @Test
+  void the_servers_run_on_different_machines_and_their_backup_can_be_scheduled()
+      throws IOException {
+    deploy(SERVERS);
+    assertThat(kubelets.pods()).extracting(Pod::machine).doesNotHaveDuplicates();
+    cluster.type(manual.command("kubectl create job").replace("carts", "raft"));
+    kubelets.runUntil("the backup runs", () -> kubelets.serving() == 4);
   }
 
   @Test
@@ -156,13 +164,22 @@ class KubernetesIT {
     assertThat(cluster.type(template)).isEqualTo(serving);
   }
 
-  @Test
-  void the_manifest_changes_the_default_update_strategy_of_an_existing_stateful_set()
-      throws IOException {
-    String manifest = Page.of(MANIFEST).text();
-    apply(manifest.replaceFirst(".*updateStrategy:.*\n", ""));
+  @ParameterizedTest
+  @CsvSource({"carts," + MANIFEST, "raft," + SERVERS})
+  void a_manifest_turns_off_the_rolling_update_of_an_existing_stateful_set_and_restarts_no_pod(
+      String name, String file) throws IOException {
+    String manifest = Page.of(file).text();
+    apply(manifest.replaceFirst(".*updateStrategy:.*\n", "").replace(":latest", ":earlier"));
+    kubelets.runUntil("three pods are ready", () -> kubelets.serving() == 3);
+    assertThat(rollOut(name).run().output()).contains("First set its updateStrategy");
+
     apply(manifest);
-    assertThat(cluster.type("kubectl get statefulset carts -o 'jsonpath={.spec.updateStrategy}'"))
+    cluster.type(
+        "kubectl wait statefulset/" + name + " '--for=jsonpath={.status.observedGeneration}=2'");
+    kubelets.runUntil("the pods are listed", () -> true);
+    assertThat(kubelets.serving()).isEqualTo(3);
+    assertThat(kubelets.ended()).isEmpty();
+    assertThat(cluster.type("kubectl get statefulset -o 'jsonpath={..updateStrategy}'"))
         .contains("OnDelete");
   }
 
