@@ -663,6 +663,8 @@
                       <fileset refid="types"/>
                       <fileset dir="src/main/java" includes="${packages}" erroronmissingdir="false"/>
                     </copy>
+                    <!-- The Javadoc jar is made of this directory, also in a module without code. -->
+                    <copy file="${checkout}/LICENSE" todir="${project.build.directory}/reports/apidocs/META-INF"/>
                   </target>
                 </configuration>
               </execution>

@@ -254,34 +254,6 @@
       </build>
     </profile>
     <profile>
-      <!-- Maven Central wants a jar of Javadoc even beside a jar without code. -->
-      <id>release</id>
-      <activation>
-        <property>
-          <name>altDeploymentRepository</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-jar-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>empty-javadoc</id>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-                <configuration>
-                  <classifier>javadoc</classifier>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!-- target/pekko-raft-VERSION.tar.gz, described in src/archive. -DskipArchive leaves it out. -->
       <id>archive</id>
       <activation>
@@ -355,7 +327,7 @@
                 <configuration>
                   <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                   <includedScopes>compile,runtime</includedScopes>
-                  <excludedGroups>io\.pekkoraft</excludedGroups>
+                  <excludedGroups>${project.groupId}</excludedGroups>
                   <failOnMissing>true</failOnMissing>
                   <force>true</force>
                 </configuration>

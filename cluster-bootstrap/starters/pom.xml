@@ -65,6 +65,8 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The starters set this to package. -->
     <empty.jar.phase>none</empty.jar.phase>
+    <!-- The plugin for GnuPG cannot sign a file whose path contains "..". -->
+    <empty.jar>${maven.multiModuleProjectDirectory}/cluster-bootstrap/starters/target/pekko-raft-poms-${project.version}-empty.jar</empty.jar>
   </properties>
 
   <build>
@@ -111,8 +113,35 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>3.3.1</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>license</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${maven.multiModuleProjectDirectory}</directory>
+                  <includes>
+                    <include>LICENSE</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <!-- The first version that can leave a jar unpublished. -->
+        <version>3.5.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>
@@ -122,10 +151,7 @@
             </goals>
             <configuration>
               <classifier>empty</classifier>
-              <classesDirectory>${maven.multiModuleProjectDirectory}</classesDirectory>
-              <includes>
-                <include>LICENSE</include>
-              </includes>
+              <attach>false</attach>
               <archive>
                 <addMavenDescriptor>false</addMavenDescriptor>
               </archive>
@@ -147,7 +173,7 @@
             <configuration>
               <artifacts>
                 <artifact>
-                  <file>${project.basedir}/../target/pekko-raft-poms-${project.version}-empty.jar</file>
+                  <file>${empty.jar}</file>
                   <type>jar</type>
                 </artifact>
               </artifacts>
@@ -169,6 +195,34 @@
       </activation>
       <build>
         <plugins>
+          <plugin>
+            <!-- Maven Central wants sources and Javadoc even beside a jar without code. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>empty-sources-and-javadoc</id>
+                <phase>${empty.jar.phase}</phase>
+                <goals>
+                  <goal>attach-artifact</goal>
+                </goals>
+                <configuration>
+                  <artifacts>
+                    <artifact>
+                      <file>${empty.jar}</file>
+                      <type>jar</type>
+                      <classifier>sources</classifier>
+                    </artifact>
+                    <artifact>
+                      <file>${empty.jar}</file>
+                      <type>jar</type>
+                      <classifier>javadoc</classifier>
+                    </artifact>
+                  </artifacts>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
