@@ -1,6 +1,7 @@
 package io.pekkoraft.bench;
 
 import io.pekkoraft.cluster.ManyGroupsBenchmark;
+import io.pekkoraft.failover.compare.Ratio;
 import io.pekkoraft.failover.compare.Samples;
 import io.pekkoraft.largestate.LargeJournalBenchmark;
 import io.pekkoraft.largestate.LargeStateBenchmark;
@@ -17,7 +18,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -282,21 +282,23 @@ public final class ClusterBenchmark {
    */
   private void compareWithTyped() throws Exception {
     Load row = load(options.outstandingWrites(), options.payloadBytes(), options.seconds());
-    double[] ratios = new double[options.typedRounds()];
+    double[] ofBytes = new double[options.typedRounds()];
+    double[] ofTyped = new double[options.typedRounds()];
     try (Group bytes = open("bytes");
         Group typed = open("typed", TypedCounter.SETTINGS)) {
       warmUp(bytes);
       warmUp(typed);
-      for (int round = 0; round < ratios.length; round++) {
-        double ofBytes = measureWrites(bytes, row, "byte API, ").writesPerSecond();
-        ratios[round] = measureWrites(typed, row, "typed API, ").writesPerSecond() / ofBytes;
+      for (int round = 0; round < options.typedRounds(); round++) {
+        ofBytes[round] = measureWrites(bytes, row, "byte API, ").writesPerSecond();
+        ofTyped[round] = measureWrites(typed, row, "typed API, ").writesPerSecond();
       }
     }
-    Arrays.sort(ratios);
-    int last = ratios.length - 1;
+    long byteRate = Math.round(Turns.median(ofBytes));
+    long typedRate = Math.round(Turns.median(ofTyped));
     OUT.printf(
-        "%nThe typed API reaches %.2f of the byte API's writes (median; from %.2f to %.2f).%n",
-        Turns.median(ratios), ratios[0], ratios[last]);
+        "%nThe typed API reaches %s of the byte API's writes: the medians are %,d and %,d a"
+            + " second.%n",
+        Ratio.of(typedRate, byteRate), typedRate, byteRate);
   }
 
   private LoadResult measureWrites(Group group, Load row, String prefix)

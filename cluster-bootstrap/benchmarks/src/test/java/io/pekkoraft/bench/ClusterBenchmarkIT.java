@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("load")
 class ClusterBenchmarkIT {
-  private static final String COMPARED = "\\| 256 \\| 8 \\|( [1-9][0-9,]* \\|){2} [0-9.]+ \\(";
+  private static final String COMPARED = "\\| 256 \\| 8 \\|( [1-9][0-9,]* \\|){2} [0-9.]+ ";
 
   @TempDir Path temp;
 
@@ -33,11 +33,14 @@ class ClusterBenchmarkIT {
   }
 
   @Test
-  void the_journal_is_compared_with_postgresql_twice() throws IOException {
+  void the_journal_is_compared_with_postgresql() throws IOException {
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
-    assertThat(run("--postgresql", 1, "--seconds", 1, "--outstanding", 8, "--round-trip-ms", 10))
-        .contains("| PostgreSQL |")
-        .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
+    assertThat(
+            run("--postgresql", 1, "--seconds", 1, "--outstanding", "8,1", "--round-trip-ms", 10))
+        .contains("one turn of 1 s", "| PostgreSQL |")
+        .as("the single entity is on a follower")
+        .contains("| 256 | 1 | 0 % |")
+        .containsPattern(COMPARED);
   }
 
   /**
@@ -48,8 +51,8 @@ class ClusterBenchmarkIT {
   void entities_without_sharding_are_compared_over_several_runs() throws IOException {
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
     assertThat(run("--postgresql-unsharded", 2, "--seconds", 1, "--outstanding", 8))
-        .contains("Entities in one process, which does not lead, after 1 s", "medians of 6 turns")
-        .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
+        .contains("Entities in one process, which does not lead, after 1 s", "medians of 2 turns")
+        .containsPattern(COMPARED);
   }
 
   /** The benchmark itself fails if either system writes faster than the emulated delays allow. */

@@ -19,20 +19,7 @@ import java.util.stream.Stream;
  * would keep working while the other side is measured, and would take cores away from it.
  */
 final class JournalComparison {
-  /** Each run is measured a second time, after this many additional warm-up periods. */
-  private static final int FURTHER_WARM_UPS = 2;
-
   private static final String SCHEMA = "/schema/postgres/postgres-create-schema.sql";
-
-  /**
-   * The measurements of one system over all runs: those after the first warm-up, and those after
-   * the additional warm-ups.
-   */
-  private record Stages(Turns early, Turns warm) {
-    Stages(int seconds, Delays delays) {
-      this(new Turns(seconds, delays), new Turns(seconds, delays));
-    }
-  }
 
   private final Options options;
   private final Path directory;
@@ -49,38 +36,35 @@ final class JournalComparison {
   }
 
   void run() throws IOException {
-    Stages ours = new Stages(options.turnSeconds(), options.delays());
-    Stages theirs = new Stages(options.turnSeconds(), options.delays());
+    Turns ours = new Turns(options.turnSeconds(), options.delays());
+    Turns theirs = new Turns(options.turnSeconds(), options.delays());
     for (int run = 1; run <= options.size(); run++) {
       runOnRaft(ours);
       runOnPostgresql(theirs);
       System.out.printf(
-          "%nRuns so far: %d of %d on each side.%n%n%s, after %d s of load, %s"
-              + "%nAfter another %d s of load, %s",
+          "%nRuns so far: %d of %d on each side.%n%n%s, after %d s of load, %s",
           run,
           options.size(),
           sharded
               ? "Sharded entities on three nodes"
               : "Entities in one process, which does not lead",
           options.warmUpSeconds(),
-          ours.early().beside("PostgreSQL", theirs.early()),
-          FURTHER_WARM_UPS * options.warmUpSeconds(),
-          ours.warm().beside("PostgreSQL", theirs.warm()));
+          ours.beside("PostgreSQL", theirs));
     }
   }
 
-  private void runOnRaft(Stages stages) throws IOException {
+  private void runOnRaft(Turns turns) throws IOException {
     List<Integer> ports = Member.freePorts();
     measure(
         ports,
         index -> onRaft(index, ports),
         options.delays().install(directory),
         List.of(),
-        stages);
+        turns);
     emptyDirectory();
   }
 
-  private void runOnPostgresql(Stages stages) throws IOException {
+  private void runOnPostgresql(Turns turns) throws IOException {
     List<String> wrapper = options.delays().install(directory);
     try (Postgresql database = new Postgresql(directory, wrapper, "127.0.0.1")) {
       prepare(database);
@@ -90,7 +74,7 @@ final class JournalComparison {
           index -> onJdbc(database.port()),
           wrapper,
           database.servers(),
-          stages);
+          turns);
     }
     emptyDirectory();
   }
@@ -101,7 +85,7 @@ final class JournalComparison {
       IntFunction<String> journal,
       List<String> wrapper,
       List<ProcessHandle> servers,
-      Stages stages) {
+      Turns turns) {
     LoadProcess.Kind kind =
         sharded ? LoadProcess.Kind.SHARDED_ENTITIES : LoadProcess.Kind.LOCAL_ENTITIES;
     List<String> settings =
@@ -110,11 +94,7 @@ final class JournalComparison {
             .toList();
     try (LoadProcesses nodes =
         new LoadProcesses(kind, options.heap(), directory, wrapper, settings, servers)) {
-      stages.early().takeAfter(options.warmUpSeconds(), nodes, options.givenRows());
-      stages
-          .warm()
-          .takeSeparatelyAfter(
-              FURTHER_WARM_UPS * options.warmUpSeconds(), nodes, options.givenRows());
+      turns.takeSeparatelyAfter(options.warmUpSeconds(), nodes, options.givenRows());
     }
   }
 

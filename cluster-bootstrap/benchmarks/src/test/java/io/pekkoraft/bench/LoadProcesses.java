@@ -8,19 +8,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** A set of {@link LoadProcess}es. Each load is divided evenly among the processes that write. */
+/**
+ * A set of {@link LoadProcess}es. Each load is divided evenly among the processes that write. The
+ * leader's process gets none of the remainder, so a single writer among several processes runs on a
+ * follower, as most writers do.
+ */
 final class LoadProcesses implements Contender, AutoCloseable {
   private final List<MemberHandle> processes = new ArrayList<>();
   private final List<ProcessHandle> servers;
   private final int writing;
   private final ThreadCounters threads = new ThreadCounters();
   private long writesAtLeader;
-
-  /**
-   * Counts the loads so far by their number of outstanding requests. The count rotates the division
-   * of a load, so that the processes take turns at a load with only one writer.
-   */
-  private final Map<Integer, Integer> loads = new HashMap<>();
 
   /**
    * Starts a process for each element of {@code settings}, and waits until all are ready.
@@ -50,20 +48,23 @@ final class LoadProcesses implements Contender, AutoCloseable {
 
   @Override
   public LoadResult run(Load load) {
-    int rotation = loads.merge(load.outstanding(), 1, Integer::sum);
+    List<MemberHandle> leaderFirst = new ArrayList<>();
+    for (MemberHandle process : processes.subList(0, writing)) {
+      leaderFirst.add(leads(process) ? 0 : leaderFirst.size(), process);
+    }
     Map<MemberHandle, CompletableFuture<LoadResult>> results = new HashMap<>();
     for (int i = 0; i < writing; i++) {
-      int share = (load.outstanding() + (i + rotation) % writing) / writing;
+      int share = (load.outstanding() + i) / writing;
       if (share > 0) {
         Load part = Load.forMillis(share, load.payloadBytes(), load.millis());
-        MemberHandle process = processes.get(i);
+        MemberHandle process = leaderFirst.get(i);
         results.put(process, process.ask("load " + part.toLine()).thenApply(LoadResult::parse));
       }
     }
     results.forEach(
         (process, result) -> {
           long writes = result.join().writes();
-          if (Boolean.parseBoolean(process.ask("leads").join())) {
+          if (leads(process)) {
             writesAtLeader += writes;
           }
         });
@@ -71,6 +72,10 @@ final class LoadProcesses implements Contender, AutoCloseable {
         .map(CompletableFuture::join)
         .reduce(LoadResult::beside)
         .orElseThrow();
+  }
+
+  private static boolean leads(MemberHandle process) {
+    return Boolean.parseBoolean(process.ask("leads").join());
   }
 
   @Override

@@ -62,11 +62,11 @@ final class Options {
   static Options parse(String[] arguments) {
     List<String> rest = new ArrayList<>(List.of(arguments));
     Options options = new Options(rest.remove("--long"));
-    boolean compares =
-        Stream.of("--jgroups", "--postgresql", "--postgresql-unsharded").anyMatch(rest::contains);
+    boolean journals = Stream.of("--postgresql", "--postgresql-unsharded").anyMatch(rest::contains);
+    boolean compares = journals || rest.contains("--jgroups");
     if (compares) {
-      options.seconds = 2;
-      options.warmUpSeconds = 40;
+      options.seconds = journals ? 30 : 2;
+      options.warmUpSeconds = journals ? 70 : 40;
     }
     for (int i = 0; i < rest.size(); i += 2) {
       options.set(rest.get(i), i + 1 < rest.size() ? rest.get(i + 1) : "");

@@ -2,6 +2,7 @@ package io.pekkoraft.bench;
 
 import static io.pekkoraft.bench.GrowingNode.PATIENCE;
 
+import io.pekkoraft.failover.compare.Ratio;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
@@ -38,7 +39,7 @@ final class Tenfold {
     Runnable prepare(GrowingNode node, int size);
   }
 
-  private record Cost(double seconds, long heapMib) {}
+  private record Cost(long millis, long heapMib) {}
 
   private final Options options;
   private final List<String> rows = new ArrayList<>();
@@ -70,12 +71,12 @@ final class Tenfold {
     Cost usual = measure(scenario, size);
     rows.add(
         String.format(
-            "| %s | %,d | %.2f | %.2f | %.1f | %d | %d |",
+            "| %s | %,d | %.3f | %.3f | %s | %d | %d |",
             name,
             size,
-            usual.seconds(),
-            large.seconds(),
-            large.seconds() / usual.seconds(),
+            usual.millis() / 1e3,
+            large.millis() / 1e3,
+            Ratio.of(large.millis(), usual.millis()),
             usual.heapMib(),
             large.heapMib()));
   }
@@ -86,10 +87,10 @@ final class Tenfold {
       Runnable work = scenario.prepare(node, size);
       long startNanos = System.nanoTime();
       work.run();
-      double seconds = (System.nanoTime() - startNanos) / 1e9;
+      long millis = Math.round((System.nanoTime() - startNanos) / 1e6);
       var memory = ManagementFactory.getMemoryMXBean();
       memory.gc();
-      return new Cost(seconds, memory.getHeapMemoryUsage().getUsed() >> 20);
+      return new Cost(millis, memory.getHeapMemoryUsage().getUsed() >> 20);
     } finally {
       ClusterBenchmark.delete(directory);
     }

@@ -1,8 +1,10 @@
 package io.pekkoraft.bench;
 
 import io.pekkoraft.bench.Contender.Totals;
+import io.pekkoraft.failover.compare.Ratio;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,20 +12,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * The measurements of one system in a comparison. Each row of the result table is one {@link Load},
- * which is measured several times. One such measurement is called a <em>turn</em>.
+ * which is measured once or several times. One such measurement is called a <em>turn</em>.
  */
 final class Turns {
-  /**
-   * With three turns, a load of a single sharded entity runs once on each of the three nodes. More
-   * turns would warm the JVMs up beyond the chosen warm-up time.
-   */
-  private static final int TURNS_IN_A_RUN = 3;
+  /** More turns in rotation would warm the JVMs up beyond the chosen warm-up time. */
+  private static final int TURNS_IN_ROTATION = 3;
 
-  /** How long a load runs before it is measured by itself, as a multiple of a turn's length. */
-  private static final int LEAD_IN_TURNS = 3;
+  /** A turn is this many times as long as the unmeasured load that leads into it. */
+  private static final int TURN_PER_LEAD_IN = 5;
 
   private record Turn(LoadResult result, Totals before, Totals after) {
     double rate() {
@@ -77,23 +77,21 @@ final class Turns {
    */
   void takeAfter(int warmUpSeconds, Contender contender, List<Load> loads) {
     contender.warmUp(loads, warmUpSeconds);
-    for (int turn = 0; turn < TURNS_IN_A_RUN; turn++) {
+    for (int turn = 0; turn < TURNS_IN_ROTATION; turn++) {
       loads.forEach(row -> take(contender, row));
     }
   }
 
   /**
-   * Warms up, and then measures one load after the other. A store keeps compacting for seconds
-   * after a heavy load. So each load first runs without being measured, and its turns then pay only
+   * Warms up, and then measures each load in a single turn. A store keeps compacting for seconds
+   * after a heavy load. So each load first runs without being measured, and its turn then pays only
    * for the background work that it causes itself.
    */
   void takeSeparatelyAfter(int warmUpSeconds, Contender contender, List<Load> loads) {
     contender.warmUp(loads, warmUpSeconds);
     for (Load row : loads) {
-      contender.warmUp(List.of(row), LEAD_IN_TURNS * seconds);
-      for (int turn = 0; turn < TURNS_IN_A_RUN; turn++) {
-        take(contender, row);
-      }
+      contender.warmUp(List.of(row), seconds / TURN_PER_LEAD_IN);
+      take(contender, row);
     }
   }
 
@@ -112,17 +110,17 @@ final class Turns {
   }
 
   /**
-   * Returns a caption and two tables of medians. Each turn is compared with the same turn of the
-   * other system, and the first table has the median of those ratios.
+   * Returns a caption and two tables of medians. A ratio is the quotient of the two printed rates.
+   * With several turns, it is followed by the range of the ratios of corresponding turns.
    */
   String beside(String other, Turns theirs) {
+    int turns = rows.values().iterator().next().size();
     StringBuilder table = new StringBuilder();
+    table.append(turns == 1 ? "one turn" : "medians of " + turns + " turns");
+    table.append(" of %d s:\n\n".formatted(seconds));
     table.append(
-        "medians of %d turns of %d s:\n\n"
-            .formatted(rows.values().iterator().next().size(), seconds));
-    table.append(
-        "| bytes | outstanding | writes/s | %1$s | ratio (range) | p99 ms | %1$s | CPU µs/write | %1$s |\n"
-            .formatted(other));
+        "| bytes | outstanding | writes/s | %1$s | %2$s | p99 ms | %1$s | CPU µs/write | %1$s |\n"
+            .formatted(other, turns == 1 ? "ratio" : "ratio (range of turns)"));
     table.append("|---:".repeat(9)).append("|\n");
     rows.forEach(
         (row, our) -> table.append(line(row, our, Objects.requireNonNull(theirs.rows.get(row)))));
@@ -151,31 +149,38 @@ final class Turns {
   }
 
   private static String line(Load load, List<Turn> our, List<Turn> their) {
-    int turns = our.size();
-    double[] ratios = new double[turns];
-    Arrays.setAll(ratios, i -> our.get(i).rate() / their.get(i).rate());
-    Arrays.sort(ratios);
+    long ourRate = Math.round(median(our, Turn::rate));
+    long theirRate = Math.round(median(their, Turn::rate));
     return String.format(
         Locale.ROOT,
-        "| %,d | %,d | %,.0f | %,.0f | %.2f (%.2f to %.2f) | %.1f | %.1f | %,.1f | %,.1f |\n",
+        "| %,d | %,d | %,d | %,d | %s | %.1f | %.1f | %,.1f | %,.1f |\n",
         load.payloadBytes(),
         load.outstanding(),
-        median(our, Turn::rate),
-        median(their, Turn::rate),
-        median(ratios),
-        ratios[0],
-        ratios[turns - 1],
+        ourRate,
+        theirRate,
+        Ratio.of(ourRate, theirRate) + (our.size() == 1 ? "" : range(our, their)),
         median(our, Turn::p99Millis),
         median(their, Turn::p99Millis),
         median(our, Turn::cpuMicros),
         median(their, Turn::cpuMicros));
   }
 
-  private static double median(List<Turn> turns, ToDoubleFunction<Turn> figure) {
-    return median(turns.stream().mapToDouble(figure).sorted().toArray());
+  private static String range(List<Turn> our, List<Turn> their) {
+    List<String> ratios =
+        IntStream.range(0, our.size())
+            .boxed()
+            .sorted(Comparator.comparingDouble(i -> our.get(i).rate() / their.get(i).rate()))
+            .map(i -> Ratio.of(Math.round(our.get(i).rate()), Math.round(their.get(i).rate())))
+            .toList();
+    return " (%s to %s)".formatted(ratios.get(0), ratios.get(ratios.size() - 1));
   }
 
-  static double median(double[] sorted) {
+  private static double median(List<Turn> turns, ToDoubleFunction<Turn> figure) {
+    return median(turns.stream().mapToDouble(figure).toArray());
+  }
+
+  static double median(double[] values) {
+    double[] sorted = Arrays.stream(values).sorted().toArray();
     return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 }

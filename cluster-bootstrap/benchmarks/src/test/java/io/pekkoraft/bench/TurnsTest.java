@@ -55,11 +55,10 @@ class TurnsTest {
   }
 
   @Test
-  void the_reported_ratio_is_the_median_of_each_turns_ratio_and_not_the_ratio_of_the_medians() {
+  void the_ratio_is_the_quotient_of_the_printed_rates() {
     assertThat(turnsOf(300, 400, 800).beside("other", turnsOf(100, 800, 400)))
         .startsWith("medians of 3 turns of 1 s")
-        .contains(
-            "| 256 | 64 | 400 | 400 | 2.00 (0.50 to 3.00) | 2.0 | 2.0 | 2,500.0 | 2,500.0 |\n");
+        .contains("| 256 | 64 | 400 | 400 | 1.0 (0.50 to 3.0) | 2.0 | 2.0 | 2,500.0 | 2,500.0 |\n");
   }
 
   @Test
@@ -85,9 +84,11 @@ class TurnsTest {
   @Test
   void a_separately_measured_load_does_not_pay_for_the_background_work_of_the_previous_load() {
     List<Load> rows = List.of(ROW, Load.forMillis(1, 256, 0));
-    Turns turns = new Turns(1, Delays.NONE);
+    Turns turns = new Turns(10, Delays.NONE);
     turns.takeSeparatelyAfter(2, new Compacting(), rows);
-    assertThat(turns.beside("itself", turns)).contains("| 256 | 1 | 100 | 100 |");
+    assertThat(turns.beside("itself", turns))
+        .startsWith("one turn of 10 s")
+        .contains("| 256 | 1 | 100 | 100 | 1.0 |");
   }
 
   private static Turns turnsOf(Integer... writes) {

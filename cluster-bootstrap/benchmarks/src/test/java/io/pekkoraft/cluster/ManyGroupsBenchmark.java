@@ -2,6 +2,7 @@ package io.pekkoraft.cluster;
 
 import io.pekkoraft.cluster.GroupProcesses.Kind;
 import io.pekkoraft.cluster.GroupProcesses.Running;
+import io.pekkoraft.failover.compare.Ratio;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,15 +99,22 @@ public record ManyGroupsBenchmark(Path directory, int groups, Duration warmUp, D
 
   private static void compare(GroupProcesses processes, String load, String outstanding, int busy)
       throws InterruptedException {
-    double[] ratios = new double[TURNS];
+    long[] ofOne = new long[TURNS];
+    long[] ofMany = new long[TURNS];
     for (int i = 0; i < TURNS; i++) {
       Turn turn = turn(processes, load, busy);
       System.out.printf(
           "writes a second: %d in one group, %d in %d%n", turn.ofOne(), turn.ofMany(), busy);
-      ratios[i] = (double) turn.ofMany() / turn.ofOne();
+      ofOne[i] = turn.ofOne();
+      ofMany[i] = turn.ofMany();
     }
-    Arrays.sort(ratios);
-    System.out.printf("median ratio with %s outstanding: %.2f%n", outstanding, ratios[TURNS / 2]);
+    Arrays.sort(ofOne);
+    Arrays.sort(ofMany);
+    long one = ofOne[TURNS / 2];
+    long many = ofMany[TURNS / 2];
+    System.out.printf(
+        "medians with %s outstanding: %d in one group, %d in %d, ratio %s%n",
+        outstanding, one, many, busy, Ratio.of(many, one));
   }
 
   public void measureClients() throws Exception {

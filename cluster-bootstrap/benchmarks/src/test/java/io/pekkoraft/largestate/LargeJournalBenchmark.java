@@ -1,6 +1,7 @@
 package io.pekkoraft.largestate;
 
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.failover.compare.Ratio;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.LongFunction;
@@ -65,16 +66,22 @@ public final class LargeJournalBenchmark {
   private void compare(
       String name, LargeJournalProcess small, LargeJournalProcess large, LongFunction<String> ask)
       throws Exception {
-    double[] ratios = new double[TURNS];
+    long[] ofSmall = new long[TURNS];
+    long[] ofLarge = new long[TURNS];
     for (int turn = 0; turn < TURNS; turn++) {
-      long ofSmall = small.ask(ask.apply(ids / 10)).number(0);
-      long ofLarge = large.ask(ask.apply(ids)).number(0);
+      ofSmall[turn] = small.ask(ask.apply(ids / 10)).number(0);
+      ofLarge[turn] = large.ask(ask.apply(ids)).number(0);
       System.out.printf(
-          "%s: %d us in the small journal, %d us in the large%n", name, ofSmall, ofLarge);
-      ratios[turn] = (double) ofLarge / ofSmall;
+          "%s: %d us in the small journal, %d us in the large%n",
+          name, ofSmall[turn], ofLarge[turn]);
     }
-    Arrays.sort(ratios);
-    System.out.printf("%s: the median ratio is %.2f%n", name, ratios[TURNS / 2]);
+    Arrays.sort(ofSmall);
+    Arrays.sort(ofLarge);
+    long smallMicros = ofSmall[TURNS / 2];
+    long largeMicros = ofLarge[TURNS / 2];
+    System.out.printf(
+        "%s: the medians are %d us and %d us, ratio %s%n",
+        name, smallMicros, largeMicros, Ratio.of(largeMicros, smallMicros));
   }
 
   private static void join(LargeJournalProcess newcomer, LargeJournalProcess first)

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Hosts the singleton with {@link RaftSingleton}, in actor systems without Pekko Cluster. */
+/** Hosts the singleton with {@link RaftSingleton}, or runs a Raft group beside a Cluster. */
 final class RaftHosting implements Hosting {
   private static final String SINGLETON = "shown";
 
@@ -61,6 +61,35 @@ final class RaftHosting implements Hosting {
                 SINGLETON)
             .withStopMessage(Instance.STOP);
     return new RaftHosting(system, RaftSingleton.get(system).init(singleton));
+  }
+
+  /**
+   * Returns a hosting with the Cluster's singleton and the group's leader. It is complete when both
+   * the Cluster and the group are.
+   */
+  static Hosting beside(ActorSystem<?> system, Hosting cluster) {
+    Hosting group = new RaftHosting(system, cluster.proxy());
+    return new Hosting() {
+      @Override
+      public ActorRef<String> proxy() {
+        return cluster.proxy();
+      }
+
+      @Override
+      public void handLeadershipTo(String node) {
+        group.handLeadershipTo(node);
+      }
+
+      @Override
+      public CompletionStage<Standing> standing() {
+        return group
+            .standing()
+            .thenCombine(
+                cluster.standing(),
+                (ours, pekkos) ->
+                    new Standing(ours.complete() && pekkos.complete(), ours.leads(), ours.term()));
+      }
+    };
   }
 
   @Override

@@ -52,10 +52,11 @@ public final class SingletonNode {
         ActorSystem.create(
             Behaviors.empty(),
             SYSTEM,
-            variant
-                .configuration(arguments)
-                .withFallback(common)
-                .withFallback(ConfigFactory.load()));
+            variant.setup(
+                variant
+                    .configuration(arguments)
+                    .withFallback(common)
+                    .withFallback(ConfigFactory.load())));
     Instance.Factory instances = new Instance.Factory(arguments.node(), arguments.resource());
     Hosting hosting = variant.start(system, arguments, instances);
     User user = new User(system, hosting.proxy(), arguments.node());

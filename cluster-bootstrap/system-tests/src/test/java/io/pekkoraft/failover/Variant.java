@@ -2,16 +2,24 @@ package io.pekkoraft.failover;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.singleton.RaftClusterSingleton;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** The singleton implementations and settings that are compared. */
 public enum Variant {
   RAFT("RaftSingleton, defaults", ""),
+  /** A Cluster with the Split Brain Resolver, whose calls of {@code init} are redirected. */
+  RAFT_SETUP("RaftClusterSingleton.setup()", ""),
   PEKKO("Cluster Singleton, defaults", ""),
+  /** Pekko's singleton under the downing of pekko-raft. */
+  PEKKO_DOWNING(
+      "Cluster Singleton, our downing", "include required(classpath(\"pekko-raft-cluster.conf\"))"),
   PEKKO_TUNED(
       "Cluster Singleton, tuned",
       """
@@ -55,6 +63,11 @@ public enum Variant {
     return name().startsWith("RAFT");
   }
 
+  /** True if the nodes are the members of a Raft group. */
+  public boolean hasGroup() {
+    return isRaft() || this == PEKKO_DOWNING;
+  }
+
   public String label() {
     return label;
   }
@@ -62,7 +75,7 @@ public enum Variant {
   /** Describes the non-default settings other than addresses. */
   public String settings() {
     String own = settings.strip().replace("\n", "; ");
-    String common = isRaft() ? "" : PekkoHosting.SETTINGS;
+    String common = this == RAFT || this == PEKKO_DOWNING ? "" : PekkoHosting.SETTINGS;
     return Stream.of(common, own, "otherwise defaults")
         .filter(text -> !text.isEmpty())
         .collect(Collectors.joining("; "))
@@ -71,13 +84,20 @@ public enum Variant {
 
   Config configuration(NodeArguments node) {
     return ConfigFactory.parseString(settings)
-        .withFallback(
-            isRaft() ? RaftHosting.configuration(node) : PekkoHosting.configuration(node));
+        .withFallback(this == RAFT ? ConfigFactory.empty() : PekkoHosting.configuration(node))
+        .withFallback(hasGroup() ? RaftHosting.configuration(node) : ConfigFactory.empty());
+  }
+
+  ActorSystemSetup setup(Config config) {
+    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
+    return this == RAFT_SETUP ? setup.and(RaftClusterSingleton.setup()) : setup;
   }
 
   Hosting start(ActorSystem<?> system, NodeArguments node, Instance.Factory instances) {
-    return isRaft()
-        ? RaftHosting.start(system, instances)
-        : PekkoHosting.start(system, node, instances);
+    if (this == RAFT) {
+      return RaftHosting.start(system, instances);
+    }
+    Hosting cluster = PekkoHosting.start(system, node, instances);
+    return hasGroup() ? RaftHosting.beside(system, cluster) : cluster;
   }
 }

@@ -178,11 +178,9 @@ public final class LogBenchmark {
     return Objects.requireNonNull(rates.get(name), name);
   }
 
-  /** Computes the ratio of the two rates in each round, and returns the median of those ratios. */
+  /** Returns the quotient of the two printed medians. */
   private static double ratio(double[] values, double[] to) {
-    double[] ratios = new double[values.length];
-    Arrays.setAll(ratios, i -> values[i] / to[i]);
-    return median(ratios);
+    return (double) Math.round(median(values)) / Math.round(median(to));
   }
 
   private static double median(double[] values) {

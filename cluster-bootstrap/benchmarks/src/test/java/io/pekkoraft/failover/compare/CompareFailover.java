@@ -15,21 +15,24 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Prints how long a singleton is unavailable after {@code kill -9} or SIGTERM of its host, for each
- * {@link Variant}. Three JVMs run on this machine, and each sends a request every few milliseconds.
+ * Prints how long a singleton is unavailable after a {@link Failure} or SIGTERM of its host, for
+ * each {@link Variant}. Three JVMs run on this machine, and each sends a request every few
+ * milliseconds.
  */
 public final class CompareFailover {
   private static final String USAGE =
       """
-      usage: compare-failover [--variants raft,pekko,pekko-tuned] [--seed N] [--logs DIRECTORY]
+      usage: compare-failover [--variants raft,pekko,pekko-tuned] [--fault kill|silence] [--seed N] [--logs DIRECTORY]
              [--rounds 50] [--graceful-rounds 20] [--pekko-rounds 3] [--pekko-graceful-rounds 3]\
       """;
 
   private final Options options;
+  private final Failure failure;
   private final List<Failovers> all = new ArrayList<>();
 
   private CompareFailover(Options options) {
     this.options = options;
+    this.failure = Failure.of(options);
   }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -48,6 +51,7 @@ public final class CompareFailover {
                   USAGE,
                   List.of(
                       "variants",
+                      "fault",
                       "seed",
                       "logs",
                       "rounds",
@@ -69,7 +73,7 @@ public final class CompareFailover {
     for (Variant variant : variants()) {
       Path own = Files.createDirectories(directory.resolve(variant.id()));
       Failovers failovers =
-          new Failovers(variant, own, new SplittableRandom(seed), System.err::println);
+          new Failovers(variant, failure, own, new SplittableRandom(seed), System.err::println);
       all.add(failovers);
       failovers.measure(
           rounds(variant, "rounds", 50, 3), rounds(variant, "graceful-rounds", 20, 3));
@@ -107,7 +111,7 @@ public final class CompareFailover {
             + " ms while they wait for another instance.");
     System.out.println("Three JVMs on one machine; " + conditions);
     System.out.println();
-    System.out.printf(row, "", "   kill -9" + " ".repeat(36), "   SIGTERM");
+    System.out.printf(row, "", "   " + failure.signal() + " ".repeat(36), "   SIGTERM");
     System.out.printf(row, "", Samples.header(), Samples.header());
     for (Failovers failovers : all) {
       System.out.printf(
@@ -115,7 +119,7 @@ public final class CompareFailover {
           failovers.variant().label(),
           failovers.killed().columns(),
           failovers.terminated().columns());
-      if (failovers.variant().isRaft()) {
+      if (failovers.variant().hasGroup()) {
         part("  its node led the group too", failovers.killedLeading());
         part("  another node led it", failovers.killedFollowing());
       }

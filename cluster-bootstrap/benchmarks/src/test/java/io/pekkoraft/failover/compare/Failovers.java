@@ -22,6 +22,7 @@ final class Failovers {
   private static final int MAX_PAUSE_MILLIS = 1000;
 
   private final Variant variant;
+  private final Failure failure;
   private final Path directory;
   private final SplittableRandom random;
   private final Consumer<String> log;
@@ -32,10 +33,17 @@ final class Failovers {
   private final Samples terminated = new Samples();
 
   /**
+   * @param failure ends the host in the rounds that do not use SIGTERM
    * @param log receives one line with the result of each round
    */
-  Failovers(Variant variant, Path directory, SplittableRandom random, Consumer<String> log) {
+  Failovers(
+      Variant variant,
+      Failure failure,
+      Path directory,
+      SplittableRandom random,
+      Consumer<String> log) {
     this.variant = variant;
+    this.failure = failure;
     this.directory = directory;
     this.random = random;
     this.log = log;
@@ -54,17 +62,18 @@ final class Failovers {
       Thread atEnd = new Thread(nodes::close, "close");
       Runtime.getRuntime().addShutdownHook(atEnd);
       nodes.start(ASK_EVERY_MILLIS, TIMEOUT);
-      for (int i = 1; i <= kills; i++) {
-        round(nodes, true, i);
-      }
-      for (int i = 1; i <= terminations; i++) {
-        round(nodes, false, i);
+      for (int i = 1; i <= kills + terminations; i++) {
+        NodeProcess victim = i <= kills ? round(nodes, true, i) : round(nodes, false, i - kills);
+        if (i < kills + terminations) {
+          nodes.startAgain(victim, ASK_EVERY_MILLIS, TIMEOUT);
+        }
       }
       Runtime.getRuntime().removeShutdownHook(atEnd);
     }
   }
 
-  private void round(SingletonNodes nodes, boolean kill, int number)
+  /** Measures one failover, and returns the node that was ended. */
+  private NodeProcess round(SingletonNodes nodes, boolean kill, int number)
       throws IOException, InterruptedException {
     // With Raft, every second round makes the singleton's host the group's leader too. The failover
     // is slower in that case.
@@ -75,8 +84,9 @@ final class Failovers {
     boolean led = victim.leads();
     List<NodeProcess> survivors = nodes.othersThan(victim);
     long signalled = System.nanoTime();
+    Runnable end = () -> {};
     if (kill) {
-      victim.child().kill();
+      end = failure.inflict(victim.child());
     } else {
       victim.child().terminate();
     }
@@ -92,13 +102,17 @@ final class Failovers {
     log.accept(
         "%s, %s %d: %s ms"
             .formatted(
-                variant.label(), kill ? "kill -9" : "SIGTERM", number, Samples.millis(took)));
-    nodes.startAgain(victim, ASK_EVERY_MILLIS, TIMEOUT);
+                variant.label(),
+                kill ? failure.signal() : "SIGTERM",
+                number,
+                Samples.millis(took)));
+    end.run();
+    return victim;
   }
 
   private String settled(SingletonNodes nodes, boolean leads) throws InterruptedException {
     Optional<String> instance = nodes.awaitSettled(TIMEOUT);
-    for (int i = 0; variant.isRaft() && instance.isPresent() && i < TRANSFERS; i++) {
+    for (int i = 0; variant.hasGroup() && instance.isPresent() && i < TRANSFERS; i++) {
       instance = nodes.arrangeLeader(instance.get(), leads, TIMEOUT);
     }
     return instance.orElseThrow(
@@ -118,7 +132,7 @@ final class Failovers {
     return variant;
   }
 
-  /** Returns the times from {@code kill -9} until a new instance has answered both survivors. */
+  /** Returns the times from the failure until a new instance has answered both survivors. */
   Samples killed() {
     return killed;
   }

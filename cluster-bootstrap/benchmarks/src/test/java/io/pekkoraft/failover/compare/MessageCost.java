@@ -107,7 +107,7 @@ final class MessageCost {
       long ours = row.ours().quantileNanos(0.5);
       long pekkos = row.pekkos().quantileNanos(0.5);
       System.out.printf(
-          Locale.ROOT, "%-30s%,15d%,20d%8.2f%n", row.label(), ours, pekkos, (double) ours / pekkos);
+          Locale.ROOT, "%-30s%,15d%,20d%8s%n", row.label(), ours, pekkos, Ratio.of(ours, pekkos));
     }
   }
 

@@ -1,10 +1,9 @@
 package io.pekkoraft.failover.sharding;
 
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Options;
+import io.pekkoraft.failover.compare.Failure;
 import io.pekkoraft.failover.compare.Samples;
-import io.pekkoraft.testing.Frozen;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -35,17 +34,13 @@ public final class CompareSharding {
   private final int nodes;
   private final int shards;
   private final int projections;
-  private final boolean isSilent;
+  private final Failure failure;
 
   private CompareSharding(Options options) {
     nodes = (int) options.number("nodes", 3, ShardedCluster.VOTERS, 26);
     shards = (int) options.number("shards", 100, nodes, 10_000);
     projections = (int) options.number("projections", 0, 0, 64);
-    String fault = options.text("fault", "kill");
-    if (!List.of("kill", "silence").contains(fault)) {
-      throw new IllegalArgumentException("no fault " + fault + "; there are kill and silence");
-    }
-    isSilent = fault.equals("silence");
+    failure = Failure.of(options);
   }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -103,26 +98,13 @@ public final class CompareSharding {
         "%nMilliseconds from %s until all entities and a Cluster Singleton had answered"
             + " another node.%n%d JVMs (C1 compiler), %d shards, %d processors, load %.1f at the"
             + " start%n%n%s",
-        isSilent ? "SIGSTOP" : "kill -9",
+        failure.signal(),
         nodes,
         shards,
         Runtime.getRuntime().availableProcessors(),
         load,
         table);
     variants.forEach(downing -> System.out.printf("%n%s:%n%s", downing.id(), downing.settings));
-  }
-
-  /** Kills or freezes the process, and returns the action that cleans it up. */
-  private Runnable fail(ChildProcess process) {
-    if (!isSilent) {
-      process.kill();
-      return process::end;
-    }
-    Frozen frozen = Frozen.of(process.pid());
-    return () -> {
-      process.end();
-      frozen.close();
-    };
   }
 
   private String measure(ShardedCluster cluster, Downing downing, int rounds)
@@ -143,7 +125,7 @@ public final class CompareSharding {
       String victim = round % 2 == 0 ? oldest : cluster.others(oldest).get(round / 2 % (nodes - 1));
       List<String> survivors = cluster.others(victim);
       long killed = System.nanoTime();
-      Runnable end = fail(cluster.process(victim));
+      Runnable end = failure.inflict(cluster.process(victim));
       long away =
           cluster
                   .sweep(survivors.subList(0, 1))
