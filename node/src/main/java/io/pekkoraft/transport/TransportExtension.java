@@ -10,6 +10,7 @@ import io.pekkoraft.transport.Transport.SenderResolver;
 import io.pekkoraft.transport.artery.Part;
 import io.pekkoraft.transport.artery.PartsActor;
 import io.pekkoraft.transport.artery.Reconnector;
+import io.pekkoraft.transport.artery.ShutdownLimit;
 import io.pekkoraft.transport.dns.HostResolver;
 import io.pekkoraft.transport.loop.Loop;
 import io.pekkoraft.transport.tls.CertificateExpiry;
@@ -114,6 +115,7 @@ final class TransportExtension implements Transport, Extension {
       }
       if (own.host().isDefined()) {
         quarantines.listen();
+        ShutdownLimit.start(system);
         if (config.getBoolean("reconnect-remoting")) {
           Reconnector.start(system);
         }

@@ -15,16 +15,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.remote.RemoteActorRefProvider;
-import org.apache.pekko.remote.artery.ArteryTransport;
 
 /**
  * Runs the nodes of an application as real actor systems, each with its own directory and port.
@@ -183,26 +179,8 @@ public final class Systems implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits for termination, and aborts Artery's streams if they delay it. Pekko 1.x waits forever
-   * for a stream whose TLS handshake was in progress when termination began.
-   */
   private static void awaitEnd(ActorSystem<Void> system) {
-    CompletableFuture<?> end = system.getWhenTerminated().toCompletableFuture();
-    await(
-        "the actor system ends",
-        () -> Waiting.within(Duration.ofSeconds(5), end::isDone) || abortStreams(system));
-  }
-
-  private static boolean abortStreams(ActorSystem<Void> system) {
-    if (((ExtendedActorSystem) system.classicSystem()).provider()
-            instanceof RemoteActorRefProvider remote
-        && remote.transport() instanceof ArteryTransport artery
-        && artery.isShutdown()) {
-      artery.materializer().shutdown();
-      artery.controlMaterializer().shutdown();
-    }
-    return false;
+    await("the actor system ends", () -> system.whenTerminated().isCompleted());
   }
 
   /** Stops a process gracefully, through coordinated shutdown. */

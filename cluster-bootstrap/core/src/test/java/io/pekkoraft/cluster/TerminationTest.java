@@ -6,9 +6,15 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StoreDirectories;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -16,9 +22,11 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.dispatch.ExecutionContexts;
+import org.apache.pekko.io.TcpOutgoingConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** An application may start its next actor system as soon as the previous one has terminated. */
 class TerminationTest {
@@ -59,6 +67,49 @@ class TerminationTest {
       systems.shutDown("a");
       assertThat(last.join()).isInstanceOf(Outcome.Committed.class);
       assertThat(member.whyNotStarted()).isEqualTo("this member was stopped");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("pekko-internals")
+  void a_connection_of_artery_that_does_not_close_does_not_hold_up_the_termination()
+      throws Exception {
+    try (Systems systems = new Systems(temp, "a", "b")) {
+      ActorSystem<Void> system = systems.start("a", "");
+      RaftMember member = PekkoRaft.get(system).start("counter", new Counter());
+      PekkoRaft.get(systems.start("b", "")).start("counter", new Counter());
+      Systems.count(member, "first");
+      List<ActorRefWithCell> connections =
+          descendants(((ExtendedActorSystem) system.classicSystem()).systemGuardian())
+              .filter(
+                  actor -> actor.underlying().props().actorClass() == TcpOutgoingConnection.class)
+              .toList();
+      assertThat(connections).isNotEmpty();
+      connections.forEach(ActorRefWithCell::suspend); // they no longer confirm that they close
+
+      system.terminate();
+
+      Systems.await("the actor system terminates", () -> system.whenTerminated().isCompleted());
+      Systems.await("its port is free", () -> isFree(systems.port("a")));
+    }
+  }
+
+  private static Stream<ActorRefWithCell> descendants(ActorRef actor) {
+    return actor instanceof ActorRefWithCell parent
+        ? Stream.concat(
+            Stream.of(parent),
+            CollectionConverters.asJava(parent.children().toList()).stream()
+                .flatMap(TerminationTest::descendants))
+        : Stream.empty();
+  }
+
+  private static boolean isFree(int port) {
+    try {
+      new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+      return true;
+    } catch (IOException inUse) {
+      return false;
     }
   }
 
