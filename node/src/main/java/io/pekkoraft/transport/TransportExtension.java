@@ -79,6 +79,9 @@ final class TransportExtension implements Transport, Extension {
   private volatile @Nullable Opened opened;
   private volatile @Nullable CertificateExpiry expiry;
 
+  /** Whether the actors for Artery run. They outlast an attempt to open that cannot bind a port. */
+  private boolean usesArtery;
+
   /**
    * @param tcp null if only Artery is used
    */
@@ -113,19 +116,9 @@ final class TransportExtension implements Transport, Extension {
       if (engines != null && expiry == null) {
         expiry = Tls.watchExpiry(classic, engines);
       }
-      if (own.host().isDefined()) {
-        quarantines.listen();
-        ShutdownLimit.start(system);
-        if (config.getBoolean("reconnect-remoting")) {
-          Reconnector.start(system);
-        }
-        ActorRef<Object> unused =
-            start(
-                PartsActor.create(messages::deliver, world::monotonicNanos, tolerated),
-                PartsActor.NAME,
-                Props.empty(),
-                Part.class,
-                Part::process);
+      if (own.host().isDefined() && !usesArtery) {
+        startOnArtery(config);
+        usesArtery = true;
       }
       present = new Opened(isWanted ? open(config, directory, engines) : null);
       opened = present;
@@ -134,6 +127,21 @@ final class TransportExtension implements Transport, Extension {
       }
     }
     return present.tcp();
+  }
+
+  private void startOnArtery(Config config) {
+    quarantines.listen();
+    ShutdownLimit.start(system);
+    if (config.getBoolean("reconnect-remoting")) {
+      Reconnector.start(system);
+    }
+    ActorRef<Object> unused =
+        start(
+            PartsActor.create(messages::deliver, world::monotonicNanos, tolerated),
+            PartsActor.NAME,
+            Props.empty(),
+            Part.class,
+            Part::process);
   }
 
   private void answerThatTcpIsDisabled() {

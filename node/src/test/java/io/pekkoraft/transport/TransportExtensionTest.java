@@ -180,6 +180,19 @@ class TransportExtensionTest {
   }
 
   @Test
+  void the_transport_opens_at_a_second_attempt_when_its_port_has_become_free() throws IOException {
+    ActorSystem<Void> system;
+    int port;
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = taken.getLocalPort();
+      system = start(0, "pekko-raft.lane.port = " + port);
+      assertThatThrownBy(() -> Transport.open(system, null))
+          .hasMessageEndingWith("correct pekko-raft.lane.port");
+    }
+    assertThat(listening(system, null).port()).isEqualTo(port);
+  }
+
+  @Test
   void the_description_of_a_peers_connection_says_why_only_artery_reaches_that_peer()
       throws IOException {
     String unreachable =
