@@ -20,7 +20,9 @@ import org.apache.pekko.annotation.InternalApi;
  * on disk.
  *
  * <p>Each election has its own instance and its own term. {@link Role#onEnvelope} drops the replies
- * of older terms, and no other role counts votes, so a stale vote never counts.
+ * of older terms, and no other role counts votes, so a stale vote never counts. After a crash
+ * before the term was on disk, the member can stand in that term again. {@code PeerCheck} then
+ * drops the votes that are addressed to its earlier boot id.
  *
  * <p>Entered from {@link PreCandidate}, or from {@link Follower} in a leadership transfer (thesis
  * 3.10). Becomes {@link Leader} with a majority of the votes, and {@link Follower} when it learns

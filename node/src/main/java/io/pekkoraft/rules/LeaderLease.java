@@ -5,7 +5,8 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Calculates the leader's lease (thesis 6.4.1). The lease starts at the send time of a message that
  * a majority has acknowledged. While the lease lasts, no other leader can have committed anything,
- * provided that all clocks stay within the drift bound.
+ * provided that all clocks stay within the drift bound ({@code pekko-raft.clock-drift-bound}). So a
+ * clock must keep running while its process or virtual machine is paused.
  */
 @InternalApi
 public final class LeaderLease {

@@ -11,6 +11,10 @@ import java.util.Map;
 /**
  * Tracks each voter's promise not to vote for another candidate for a while (leader stickiness). No
  * other leader can be elected while the promises of a majority hold.
+ *
+ * <p>A voter promises only a duration that it has on disk, and refuses votes for that long after a
+ * restart ({@link LeaderStickiness}). Like Raft itself, a lease assumes that no voter starts on an
+ * old copy of its disk.
  */
 final class LeaseProof {
   private final NodeContext node;

@@ -15,7 +15,8 @@ import java.util.Deque;
  * Lets a follower commit the writes that it has forwarded, so that each such write takes one round
  * trip less. After flushing the entries to its own disk, the leader sends that follower a {@link
  * FlushNotice}, and the follower commits the entries that both it and the leader have on disk
- * ({@link CommitRule#decideAtFollower}).
+ * ({@link CommitRule#decideAtFollower}). Only the journal's partitions send notices ({@code
+ * GroupPolicy.commitsAtFollowers}), and a notice is valid only for the boot id that it names.
  *
  * <p><b>No committed entry is lost.</b> An entry is committed once a majority has stored it during
  * the entry's own term (Raft 5.4.2). The proof (5.4.3) does not depend on which member counts the
