@@ -11,6 +11,7 @@ import io.pekkoraft.message.ClientMessage.Outcomes;
 import io.pekkoraft.message.ClientMessage.Part;
 import io.pekkoraft.message.ClientMessage.View;
 import io.pekkoraft.message.Refusal;
+import io.pekkoraft.time.Termination;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.Transport;
@@ -165,6 +166,7 @@ final class RemoteClientActor {
       WeakReads weakReads,
       KnownEpochs epochs,
       Listener listener) {
+    Runnable closeQueue = Termination.atLatest(system, () -> queue.close(Refusal.CLIENT_ENDED));
     ActorRef<Object> started =
         system.systemActorOf(
             Behaviors.<Object>setup(
@@ -182,14 +184,14 @@ final class RemoteClientActor {
                                     weakReads,
                                     epochs,
                                     listener)
-                                .behavior())),
+                                .behavior(closeQueue))),
             actorName,
             DispatcherSelector.fromConfig(MemberActors.DISPATCHER));
     queue.open(() -> started.tell(Signal.DRAW));
     return new Handle(started);
   }
 
-  private Behavior<Object> behavior() {
+  private Behavior<Object> behavior(Runnable closeQueue) {
     discover();
     return Behaviors.receive(Object.class)
         .onMessage(ClientEnvelope.class, this::onEnvelope)
@@ -202,7 +204,7 @@ final class RemoteClientActor {
         .onMessage(PollTimer.ConnectionClosed.class, this::onConnectionClosed)
         .onMessage(GetHealth.class, this::onGetHealth)
         .onMessageEquals(Signal.CLOSE, this::onClose)
-        .onSignal(PostStop.class, stopped -> onStopped())
+        .onSignal(PostStop.class, stopped -> onStopped(closeQueue))
         .build();
   }
 
@@ -425,10 +427,10 @@ final class RemoteClientActor {
     return Behaviors.same();
   }
 
-  private Behavior<Object> onStopped() {
+  private Behavior<Object> onStopped(Runnable closeQueue) {
     polls.remove();
     clients.remove(number);
-    queue.close(Refusal.CLIENT_ENDED);
+    closeQueue.run();
     listener.ended();
     return Behaviors.same();
   }

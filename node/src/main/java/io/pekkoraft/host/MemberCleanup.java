@@ -6,6 +6,7 @@ import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.Refusal;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import io.pekkoraft.time.Termination;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -95,9 +96,16 @@ final class MemberCleanup {
    * @param nodeName the name that the member's actor will have
    */
   void start(String nodeName) {
+    Runnable end =
+        Termination.atLatest(
+            system,
+            () -> {
+              cleanUp();
+              ended.complete(Done.done());
+            });
     ActorRef<Command> started =
         system.systemActorOf(
-            Behaviors.withTimers(this::waiting),
+            Behaviors.<Command>withTimers(timers -> waiting(timers, end)),
             nodeName
                 + "+cleanup-"
                 + STARTED.incrementAndGet(), // '+' avoids clashes with group names
@@ -120,7 +128,7 @@ final class MemberCleanup {
     }
   }
 
-  private Behavior<Command> waiting(TimerScheduler<Command> timers) {
+  private Behavior<Command> waiting(TimerScheduler<Command> timers, Runnable end) {
     return Behaviors.setup(
         context ->
             Behaviors.receive(Command.class)
@@ -143,8 +151,7 @@ final class MemberCleanup {
                 .onSignal(
                     PostStop.class,
                     stopped -> {
-                      cleanUp();
-                      ended.complete(Done.done());
+                      end.run();
                       return Behaviors.same();
                     })
                 .build());

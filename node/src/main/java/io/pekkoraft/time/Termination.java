@@ -25,4 +25,15 @@ public final class Termination {
       throw new IllegalStateException("the actor system has terminated", terminated);
     }
   }
+
+  /**
+   * Returns an action for an actor's {@code PostStop}, which runs {@code cleanUp} once. If the
+   * actor never gets that signal, the termination runs the action. Pekko accepts a new actor just
+   * before its guardian stops, and then never starts it.
+   *
+   * @throws IllegalStateException if the actors have stopped already
+   */
+  public static Runnable atLatest(ActorSystem<?> system, Runnable cleanUp) {
+    return PendingCleanups.ID.apply(system).add(cleanUp);
+  }
 }

@@ -89,7 +89,7 @@ public final class Coordination {
     ActorRef<Object> sessionActor =
         Transport.of(system)
             .start(
-                SessionActor.create(session, settings, members),
+                SessionActor.create(system, session, settings, members),
                 settings.sessionName(),
                 DispatcherSelector.fromConfig(DISPATCHER),
                 CoordinatorReply.class,

@@ -4,11 +4,13 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.coordination.Ping;
 import io.pekkoraft.message.ClientEnvelope;
+import io.pekkoraft.time.Termination;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import io.pekkoraft.transport.Transport.Recipient;
 import java.time.Duration;
 import java.util.List;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -52,6 +54,7 @@ final class SessionActor extends AbstractBehavior<Object> {
   private final LocalSession session;
   private final CoordinationSettings settings;
   private final MemberLookup members;
+  private final Runnable endSession;
   private final TimerScheduler<Object> timers;
   private final TimeAndChance clock;
 
@@ -71,11 +74,13 @@ final class SessionActor extends AbstractBehavior<Object> {
       TimerScheduler<Object> timers,
       LocalSession session,
       CoordinationSettings settings,
-      MemberLookup members) {
+      MemberLookup members,
+      Runnable endSession) {
     super(context);
     this.session = session;
     this.settings = settings;
     this.members = members;
+    this.endSession = endSession;
     this.timers = timers;
     this.clock = TimeAndChance.of(context.getSystem());
     this.lookedNanos = clock.monotonicNanos();
@@ -85,11 +90,15 @@ final class SessionActor extends AbstractBehavior<Object> {
   }
 
   static Behavior<Object> create(
-      LocalSession session, CoordinationSettings settings, MemberLookup members) {
+      ActorSystem<?> system,
+      LocalSession session,
+      CoordinationSettings settings,
+      MemberLookup members) {
+    Runnable end = Termination.atLatest(system, () -> tell(session.end()));
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new SessionActor(context, timers, session, settings, members)));
+                timers -> new SessionActor(context, timers, session, settings, members, end)));
   }
 
   @Override
@@ -102,7 +111,7 @@ final class SessionActor extends AbstractBehavior<Object> {
             PostStop.class,
             stopped -> {
               members.close();
-              tell(session.end());
+              endSession.run();
               return this;
             })
         .build();
