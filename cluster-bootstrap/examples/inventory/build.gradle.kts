@@ -34,4 +34,5 @@ tasks.test {
   useJUnitPlatform()
   systemProperties(providers.systemPropertiesPrefixedBy("raft.").get() + ("raft.forwarded" to "true"))
   testLogging.showStandardStreams = true
+  testLogging.exceptionFormat = org.gradle.api.tasks.testing.logging.TestExceptionFormat.FULL
 }
