@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.compatibility;
 
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.machine.ProtocolState;
+import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
 import io.pekkoraft.testkit.workload.StandaloneLog;
 import java.util.ArrayList;
@@ -29,6 +30,10 @@ interface CheckedBuild {
 
   /** Returns whether two values are the same, apart from the order of their sets and maps. */
   boolean areSame(RecordedValue one, RecordedValue other);
+
+  default boolean haveSameReply(Step one, Step other) {
+    return one.digest().equals(other.digest()) && areSame(one.reply(), other.reply());
+  }
 
   /** Returns the types of the definition, and those that the runs contain. */
   List<StoredType> types(List<RecordedRun> runs);
@@ -80,7 +85,11 @@ interface CheckedBuild {
 
     Step apply(RecordedValue command) {
       byte[] result = StandaloneLog.apply(protocol, machine, applied++, build.inLog(command));
-      return new Step(command, build.reply(result), state());
+      String digest =
+          machine instanceof VaryingResults varying
+              ? "%016x".formatted(varying.digestOf(result))
+              : "";
+      return new Step(command, build.reply(result), digest, state());
     }
   }
 

@@ -42,6 +42,7 @@ final class ForwardCheck {
     types.forEach(this::checkType);
     RecordedRun last = recorded.lastRun();
     Stream.concat(last.commands().stream(), last.states().stream()).forEach(this::checkBytes);
+    checkOrder(last);
     checkClasses(types);
     return findings.stream().distinct().toList();
   }
@@ -172,7 +173,7 @@ final class ForwardCheck {
     }
     for (int i = 0; i < whole.size(); i++) {
       Step step = withField.get(i);
-      if (!values.areSame(step.reply(), withoutField.get(i).reply())
+      if (!build.haveSameReply(step, withoutField.get(i))
           || !values.areSame(step.state(), withoutField.get(i).state())) {
         findings.add(
             Incompatibility.of(
@@ -183,6 +184,31 @@ final class ForwardCheck {
                     "Use the field only in a handler after fromVersion(%d), and do not store it before."
                         .formatted(version + 1))
                 .safeIf(READ_OR_UNUSED, field.name()));
+        return;
+      }
+    }
+  }
+
+  /**
+   * Finds a constructor or a type of collection that reorders a list. {@link HistoryCheck} cannot,
+   * because it compares with the state as this build loads it.
+   */
+  private void checkOrder(RecordedRun run) {
+    for (RecordedValue stored : run.states()) {
+      Object state = values.tryRead(stored).orElse(null); // HistoryCheck reports a failure
+      if (state != null && values.isReordered(stored, state)) {
+        String name = DeclaredClasses.of(state).getName();
+        findings.add(
+            Incompatibility.of(
+                    "%s has its elements in another order.\n    recorded: %s\n    now:      %s"
+                        .formatted(name, stored.text(), values.write(state).text()),
+                    "In a rolling upgrade, old and new members would differ. A restart would"
+                        + " reorder elements that are confirmed.",
+                    "Keep the order, and reorder only in a handler after fromVersion(%d)."
+                        .formatted(version + 1))
+                .safeIf(
+                    "no handler or query depends on the order",
+                    StoredType.simpleName(name) + ".order"));
         return;
       }
     }

@@ -13,6 +13,9 @@ final class HistoryCheck {
       "In a rolling upgrade, old and new members would differ, and those in the minority would stop"
           + " answering. After a restart, members would apply their logs again, and confirmed"
           + " results would change.";
+  private static final String LOOK_ALIKE =
+      "\n    They look alike, but their bytes differ, as with another class, serializer,"
+          + " compression or offset of a time.";
 
   private final CheckedBuild build;
   private final RecordedBuild recorded;
@@ -75,7 +78,7 @@ final class HistoryCheck {
           build.howToStayReadable());
     }
     String remedy = build.howToChangeBehavior(recorded.newestVersion() + 1);
-    if (!build.areSame(step.reply(), now.reply())) {
+    if (!build.haveSameReply(step, now)) {
       return Incompatibility.of(
           "The reply to " + command + difference(step.reply(), now.reply()), DIVERGES, remedy);
     }
@@ -113,10 +116,7 @@ final class HistoryCheck {
     }
     int from = at < SHOWN_CHARS / 2 ? 0 : at - SHOWN_CHARS / 4;
     return " has changed.\n    recorded: %s\n    now:      %s%s"
-        .formatted(
-            shown(one, from),
-            shown(other, from),
-            one.equals(other) ? "\n    The class, the serializer or the bytes differ." : "");
+        .formatted(shown(one, from), shown(other, from), one.equals(other) ? LOOK_ALIKE : "");
   }
 
   private static String shown(String text, int from) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class JacksonTrees {
   /** The first element of an array that stands for a set, until it is sorted. */
   private static final String SET = "\0set";
+
+  private static final Comparator<JsonNode> BY_TEXT = Comparator.comparing(JsonNode::toString);
 
   private final ObjectMapper mapper;
   private final ObjectReader reader;
@@ -81,7 +84,7 @@ final class JacksonTrees {
       List<JsonNode> elements = new ArrayList<>();
       array.forEach(elements::add);
       elements.remove(0);
-      elements.sort(Comparator.comparing(JsonNode::toString));
+      elements.sort(BY_TEXT);
       array.removeAll().addAll(elements);
     }
   }
@@ -108,34 +111,49 @@ final class JacksonTrees {
 
   /**
    * Returns whether the fields that both payloads have are equal, and the second one omits only
-   * fields of the shape whose values a reader supplies by itself.
+   * fields of the shape whose values a reader supplies by itself. Arrays may have any order.
    */
   boolean agree(byte[] one, byte[] other, TypeShape shape) {
-    return agree(tree(one), tree(other), shape);
+    return agree(tree(one), tree(other), shape, false);
   }
 
-  private static boolean agree(JsonNode one, JsonNode other, TypeShape whole) {
+  /** Returns whether the payloads {@link #agree} only if the order of a list is ignored. */
+  boolean isReordered(byte[] one, byte[] other, TypeShape shape) {
+    return agree(one, other, shape) && !agree(tree(one), tree(other), shape, true);
+  }
+
+  private static boolean agree(JsonNode one, JsonNode other, TypeShape whole, boolean inOrder) {
     if (one.isObject() && other.isObject()) {
       return names(one).stream()
           .allMatch(
               name ->
                   other.has(name)
-                      ? agree(one.get(name), other.get(name), whole)
+                      ? agree(one.get(name), other.get(name), whole, inOrder)
                       : isDefault(one.get(name)) || !whole.hasField(name));
     }
     if (one.isArray() && other.isArray()) {
-      // An added field can move an element of a sorted set.
+      // Sorted arrays may be sets, in which an added field can move an element.
+      if (inOrder && !(isSorted(one) && isSorted(other))) {
+        return one.size() == other.size()
+            && IntStream.range(0, one.size())
+                .allMatch(i -> agree(one.get(i), other.get(i), whole, true));
+      }
       List<JsonNode> unmatched = new ArrayList<>();
       other.forEach(unmatched::add);
       for (JsonNode element : one) {
         unmatched.stream()
-            .filter(it -> agree(element, it, whole))
+            .filter(it -> agree(element, it, whole, inOrder))
             .findFirst()
             .ifPresent(unmatched::remove);
       }
       return one.size() == other.size() && unmatched.isEmpty();
     }
     return one.equals(other) || isSameTimeInUtc(one, other);
+  }
+
+  private static boolean isSorted(JsonNode array) {
+    return IntStream.range(1, array.size())
+        .allMatch(i -> BY_TEXT.compare(array.get(i - 1), array.get(i)) <= 0);
   }
 
   /** Jackson reads a time with an offset as UTC, and so writes it back differently. */

@@ -10,7 +10,11 @@ import java.util.stream.Stream;
  */
 record RecordedRun(int version, RecordedValue empty, List<Step> steps) {
 
-  record Step(RecordedValue command, RecordedValue reply, RecordedValue state) {}
+  /**
+   * @param digest the hash by which members compare the reply, or "" if they compare its bytes. It
+   *     shows what the reply has lost by being read and sorted
+   */
+  record Step(RecordedValue command, RecordedValue reply, String digest, RecordedValue state) {}
 
   /** Returns whether this run has all that an earlier run of its version has recorded. */
   boolean startsWith(RecordedRun earlier) {

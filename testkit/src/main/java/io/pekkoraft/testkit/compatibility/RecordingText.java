@@ -18,6 +18,7 @@ final class RecordingText {
   private static final String UPGRADE = "one group in version ";
   private static final String INDENT = "  ";
   private static final String BYTES = "\\[([A-Za-z0-9+/=]*)]";
+  private static final String DIGEST = "( [0-9a-f]{16}|)";
   private static final String TYPE =
       "(command|state|reply) (\\S+?)(?: since version (\\d{1,9}))?: (.+)";
 
@@ -62,8 +63,13 @@ final class RecordingText {
       lines.add("    reply " + step.reply().text());
       lines.add("    state " + step.state().text());
       lines.add(
-          "    bytes [%s] [%s] [%s]"
-              .formatted(step.command().base64(), step.reply().base64(), step.state().base64()));
+          "    bytes [%s] [%s] [%s] %s"
+              .formatted(
+                  step.command().base64(),
+                  step.reply().base64(),
+                  step.state().base64(),
+                  step.digest())
+              .stripTrailing());
     }
   }
 
@@ -128,11 +134,12 @@ final class RecordingText {
       String command = take("  command(.*)").group(1);
       String reply = take("    reply(.*)").group(1);
       String state = take("    state(.*)").group(1);
-      Matcher bytes = take("    bytes " + String.join(" ", BYTES, BYTES, BYTES));
+      Matcher bytes = take("    bytes " + String.join(" ", BYTES, BYTES, BYTES) + DIGEST);
       steps.add(
           new Step(
               value(command, bytes.group(1)),
               value(reply, bytes.group(2)),
+              bytes.group(4).strip(),
               value(state, bytes.group(3))));
     }
     return new RecordedRun(version, empty, steps);

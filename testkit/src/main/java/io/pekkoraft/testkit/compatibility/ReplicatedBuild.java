@@ -159,9 +159,9 @@ final class ReplicatedBuild implements CheckedBuild {
 
   @Override
   public String howToChangeBehavior(int nextVersion) {
-    return ("Leave the handler and the class of its reply as they were, and add the new behavior"
-            + " after fromVersion(%d). If you have changed neither, the handler is not"
-            + " deterministic.")
+    return ("Leave the handler, the class of its reply and the settings of the serializer as they"
+            + " were, and add the new behavior after fromVersion(%d). If you have changed none of"
+            + " these, the handler is not deterministic.")
         .formatted(nextVersion);
   }
 

@@ -181,6 +181,20 @@ final class StoredValues {
             : BUILT_IN.contains(before.serializer) && BUILT_IN.contains(now.serializer));
   }
 
+  /**
+   * Returns whether this build writes a value with the recorded elements in another order.
+   *
+   * @param value what this build reads from {@code recorded}
+   */
+  boolean isReordered(RecordedValue recorded, Object value) {
+    JacksonTrees jackson = jacksonFor(value.getClass());
+    Stored before = new Stored(recorded.bytes());
+    Stored now = new Stored(write(value).bytes());
+    return jackson != null
+        && before.serializer == now.serializer
+        && jackson.isReordered(before.payload(), now.payload(), shape(value.getClass()));
+  }
+
   /** Returns the value as code reads it that does not know the field. */
   RecordedValue without(Object value, TypeShape shape, Addition field) {
     JacksonTrees jackson = Objects.requireNonNull(jacksonFor(value.getClass()));

@@ -10,13 +10,16 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.Update;
 import io.pekkoraft.testkit.client.ReplicatedClients;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +48,9 @@ import org.junit.jupiter.api.Test;
 class ReleaseSequencesTest {
   interface Cbor {}
 
+  /** The first byte of a result that has a reply. */
+  private static final byte REPLIED = (byte) 0xD0;
+
   private static final ActorSystem<?> SYSTEM =
       ReplicatedClients.newSystem(
           ConfigFactory.load(
@@ -69,15 +75,31 @@ class ReleaseSequencesTest {
   }
 
   private static String forNext(BuildVerdict release) {
+    String withDigests =
+        Pattern.compile("(\\[(\\S*)] \\[\\S*] )([0-9a-f]{16})\n")
+            .matcher(release.text())
+            .replaceAll(
+                found -> {
+                  long digest = Long.parseUnsignedLong(found.group(3), 16);
+                  // The digest is a sum over the bytes, so a new name changes both forms alike.
+                  long change = digestOf(renamedIn(found.group(2))) - digestOf(found.group(2));
+                  return "$1%016x\n".formatted(digest + change);
+                });
     return Pattern.compile("\\[([A-Za-z0-9+/=]+)]")
-        .matcher(renamed(release.text()))
-        .replaceAll(
-            found -> {
-              String bytes = new String(Base64.getDecoder().decode(found.group(1)), ISO_8859_1);
-              return "[%s]"
-                  .formatted(
-                      Base64.getEncoder().encodeToString(renamed(bytes).getBytes(ISO_8859_1)));
-            });
+        .matcher(renamed(withDigests))
+        .replaceAll(found -> "[%s]".formatted(renamedIn(found.group(1))));
+  }
+
+  private static long digestOf(String base64) {
+    byte[] reply = Base64.getDecoder().decode(base64);
+    byte[] result = ByteBuffer.allocate(1 + reply.length).put(REPLIED).put(reply).array();
+    var machine = (VaryingResults) sum(Long.class, Long::sum).stateMachine(SYSTEM);
+    return reply.length == 1 ? 0 : machine.digestOf(result); // one byte stands for no reply
+  }
+
+  private static String renamedIn(String base64) {
+    String bytes = new String(Base64.getDecoder().decode(base64), ISO_8859_1);
+    return Base64.getEncoder().encodeToString(renamed(bytes).getBytes(ISO_8859_1));
   }
 
   private static String renamed(String text) {
@@ -669,5 +691,70 @@ class ReleaseSequencesTest {
     OffsetDateTime time = OffsetDateTime.parse("2027-01-01T10:00+01:00");
 
     assertThat(changes(new Remind(time), new Remind(time.plusDays(1)))).isEmpty();
+  }
+
+  private static Replicated<Long> remindingAt(String offset) {
+    return cell(
+        value -> value,
+        value -> new Remind(Instant.ofEpochSecond(value).atOffset(ZoneOffset.of(offset))));
+  }
+
+  @Test
+  void a_changed_reply_is_found_even_if_it_reads_as_before() {
+    String text = check(null, remindingAt("+01:00"), new Put(1)).text();
+
+    assertThat(names(check(text, remindingAt("+01:00"), new Put(1)))).isEmpty();
+    assertThat(names(check(text, remindingAt("+02:00"), new Put(1))))
+        .singleElement()
+        .asString()
+        .contains("The reply to the command Put", "their bytes differ");
+  }
+
+  interface Waiting1 {
+    record Line(List<String> names) implements Cbor {}
+
+    record Guest(String name) {}
+
+    record Guests(Set<Guest> guests) implements Cbor {}
+  }
+
+  interface Waiting2 {
+    record Line(List<String> names) implements Cbor {
+      public Line {
+        names = names.stream().sorted().toList();
+      }
+    }
+
+    record Guest(int age, String name) {
+      public Guest {
+        age = name.equals("ann") ? 2 : 1;
+      }
+    }
+
+    record Guests(Set<Guest> guests) implements Cbor {}
+  }
+
+  @Test
+  void a_state_that_loads_in_another_order_is_found() {
+    List<String> arrived = List.of("bob", "ann");
+    var first = check(null, cell(value -> new Waiting1.Line(arrived), value -> 0L), new Put(1));
+    var sorting = cell(value -> new Waiting2.Line(arrived), value -> 0L);
+
+    var second = check(forNext(first), sorting, new Put(1));
+
+    assertThat(names(second)).containsExactly("Line.order");
+    assertThat(names(check(second.text(), sorting, new Put(1)))).as("once accepted").isEmpty();
+  }
+
+  @Test
+  void an_added_field_that_moves_the_elements_of_a_set_is_no_change_of_order() {
+    var before = new Waiting1.Guests(Set.of(new Waiting1.Guest("ann"), new Waiting1.Guest("bob")));
+    var now =
+        new Waiting2.Guests(Set.of(new Waiting2.Guest(0, "ann"), new Waiting2.Guest(0, "bob")));
+    var first = check(null, cell(value -> before, value -> 0L), new Put(1));
+
+    var second = check(forNext(first), cell(value -> now, value -> 0L), new Put(1));
+
+    assertThat(names(second)).doesNotContain("Guests.order");
   }
 }
