@@ -13,6 +13,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.JournalEraser;
 import io.pekkoraft.persistence.JournalSettings;
+import io.pekkoraft.time.Termination;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.time.Duration;
@@ -226,8 +227,22 @@ public final class GroupDeletions {
     String snapshots = here.configuration().snapshotPlugin();
     CompletionStage<Done> erased = CompletableFuture.completedFuture(Done.done());
     for (String id : ids) {
-      erased = erased.thenCompose(done -> JournalEraser.erase(system, journal, snapshots, id));
+      erased =
+          erased.thenCompose(done -> untilEnd(JournalEraser.erase(system, journal, snapshots, id)));
     }
+    return erased;
+  }
+
+  /** Fails the stage if the actor system terminates without having started its actor. */
+  private CompletionStage<Done> untilEnd(CompletionStage<Done> erasing) {
+    CompletableFuture<Done> erased = erasing.toCompletableFuture();
+    Runnable end =
+        Termination.atLatest(
+            here.system(),
+            () ->
+                erased.completeExceptionally(
+                    new IllegalStateException("the actor system is ending")));
+    var unused = erased.whenComplete((done, failure) -> end.run());
     return erased;
   }
 
