@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * reports.
  */
 final class AgentActor extends AbstractBehavior<Object> {
+  static final String NOT_JOINED = "it has not joined a Cluster";
+
   private static final String WORK_ABORTED =
       "this Cluster node shuts down before all its entities and singletons have finished, which"
           + " delays their successors. If they need more time, raise the timeouts of the phases"
@@ -233,7 +235,7 @@ final class AgentActor extends AbstractBehavior<Object> {
       return "it is no longer a member of the Cluster";
     }
     if (!hasJoined) {
-      return "it has not joined a Cluster";
+      return NOT_JOINED;
     }
     if (!refusal.isEmpty() && now - answeredNanos < settings.times().electionNanos()) {
       return refusal;

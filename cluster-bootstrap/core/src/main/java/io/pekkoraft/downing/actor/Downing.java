@@ -4,6 +4,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.coordination.actor.Coordination;
 import io.pekkoraft.downing.DowningMessage.Report;
+import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
@@ -118,6 +119,9 @@ public final class Downing {
       Supplier<Collection<String>> addresses,
       LongSupplier epoch) {
     Gate.of(system).expectAgent();
+    // Without a state, the node would count as ready until the agent's first tick.
+    DowningStatus.of(system)
+        .update(State.WAITING, AgentActor.NOT_JOINED, TimeAndChance.of(system).monotonicNanos());
     MemberLookup members = new MemberLookup(system, settings.group(), addresses);
     ActorRef<Object> agent =
         spawn(
