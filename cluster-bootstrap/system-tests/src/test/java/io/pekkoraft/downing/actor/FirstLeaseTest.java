@@ -3,6 +3,7 @@ package io.pekkoraft.downing.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -30,6 +31,7 @@ class FirstLeaseTest {
       assertThat(status.health().ready()).isFalse();
 
       cluster.await("the node is ready", Duration.ofSeconds(10), () -> status.health().ready());
+      assertThat(status.state()).isEqualTo(State.RUNNING);
     }
   }
 }
