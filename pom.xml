@@ -7,7 +7,7 @@
 
   <groupId>io.pekkoraft</groupId>
   <artifactId>pekko-raft-parent</artifactId>
-  <version>0.6.0</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>pekko-raft</name>
