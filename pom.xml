@@ -7,7 +7,7 @@
 
   <groupId>io.pekkoraft</groupId>
   <artifactId>pekko-raft-parent</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>pekko-raft</name>
@@ -947,6 +947,20 @@
                   <oldVersion>
                     <file>
                       <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.5.0/${project.artifactId}.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
+              <execution>
+                <id>0.6.0</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.6.0/${project.artifactId}.jar</path>
                     </file>
                   </oldVersion>
                 </configuration>

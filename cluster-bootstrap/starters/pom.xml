@@ -14,7 +14,7 @@
 
   <groupId>io.pekkoraft</groupId>
   <artifactId>pekko-raft-poms</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>pekko-raft-poms</name>

@@ -23,7 +23,7 @@
       <dependency>
         <groupId>io.pekkoraft</groupId>
         <artifactId>pekko-raft-bom</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -8,7 +8,7 @@ repositories {
 
 dependencies {
   implementation(platform("org.apache.pekko:pekko-bom_2.13:1.7.0"))
-  implementation(platform("io.pekkoraft:pekko-raft-bom:0.6.0-SNAPSHOT"))
+  implementation(platform("io.pekkoraft:pekko-raft-bom:0.7.0-SNAPSHOT"))
   implementation("io.pekkoraft:pekko-raft-core")
   testImplementation("io.pekkoraft:pekko-raft-testkit")
 }

@@ -6,8 +6,8 @@ resolvers += Resolver.mavenLocal
 val pekkoVersion = "1.7.0"
 
 libraryDependencies ++= Seq(
-  "io.pekkoraft" %% "pekko-raft-scala" % "0.6.0-SNAPSHOT",
-  "io.pekkoraft" %% "pekko-raft-scala-testkit" % "0.6.0-SNAPSHOT" % Test,
+  "io.pekkoraft" %% "pekko-raft-scala" % "0.7.0-SNAPSHOT",
+  "io.pekkoraft" %% "pekko-raft-scala-testkit" % "0.7.0-SNAPSHOT" % Test,
   "org.apache.pekko" %% "pekko-serialization-jackson" % pekkoVersion)
 
 dependencyOverrides ++=

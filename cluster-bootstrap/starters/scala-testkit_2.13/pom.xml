@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.pekkoraft</groupId>
     <artifactId>pekko-raft-poms</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>pekko-raft-scala-testkit_2.13</artifactId>

@@ -13,7 +13,7 @@
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-server</artifactId>
-      <version>0.6.0-SNAPSHOT</version>
+      <version>0.7.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 

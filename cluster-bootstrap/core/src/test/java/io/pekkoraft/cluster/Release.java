@@ -20,7 +20,8 @@ public enum Release {
   V0_2_0("f2333219"),
   V0_3_0("26adb3e9"),
   V0_4_0("3e231b75"),
-  V0_5_0("85106a9b");
+  V0_5_0("85106a9b"),
+  V0_6_0("48f6ef01");
 
   private static final String BASELINES = "cluster-bootstrap/system-tests/src/test/compatibility";
 

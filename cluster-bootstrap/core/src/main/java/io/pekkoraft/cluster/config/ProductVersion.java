@@ -12,6 +12,6 @@ public final class ProductVersion {
 
   /** Returns the Maven version of this build. */
   public static String get() {
-    return "0.6.0-SNAPSHOT";
+    return "0.7.0-SNAPSHOT";
   }
 }
