@@ -60,7 +60,7 @@
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
     <pekko.discovery.version>1.2.1</pekko.discovery.version>
-    <pekko.http.version>1.3.0</pekko.http.version>
+    <pekko.http.version>1.4.2</pekko.http.version>
     <!-- What Pekko itself uses; named here because its parts ask for older ones too. -->
     <scala.version>2.13.18</scala.version>
     <typesafe.config.version>1.4.10</typesafe.config.version>
@@ -72,7 +72,7 @@
     <micrometer.version>1.17.3</micrometer.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -219,11 +219,6 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-http_${scala.binary.version}</artifactId>
-        <version>${pekko.http.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-http-spray-json_${scala.binary.version}</artifactId>
         <version>${pekko.http.version}</version>
       </dependency>
       <dependency>

@@ -89,6 +89,13 @@
       <artifactId>pekko-management_${scala.binary.version}</artifactId>
       <version>${pekko.management.version}</version>
       <scope>test</scope>
+      <exclusions>
+        <!-- The health checks do not use it, and Pekko HTTP refuses modules of another version. -->
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-http-spray-json_${scala.binary.version}</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

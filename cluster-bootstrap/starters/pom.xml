@@ -59,9 +59,9 @@
     <pekko.version>1.7.0</pekko.version>
     <netty.version>4.1.141.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <pekko.http.version>1.3.0</pekko.http.version>
+    <pekko.http.version>1.4.2</pekko.http.version>
     <micrometer.version>1.17.3</micrometer.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The starters set this to package. -->
     <empty.jar.phase>none</empty.jar.phase>
