@@ -860,11 +860,6 @@
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                 <skipXmlReport>true</skipXmlReport>
                 <skipHtmlReport>true</skipHtmlReport>
-                <excludes>
-                  <!-- A new element of an annotation breaks nothing if it has a default, but japicmp takes it for an abstract method. -->
-                  <exclude>io.pekkoraft.testkit.junit.RaftTest#replicated()</exclude>
-                  <exclude>io.pekkoraft.testkit.junit.RaftTest#strict()</exclude>
-                </excludes>
                 <overrideCompatibilityChangeParameters>
                   <!-- Said of every new class below a new interface. What is added to an offered interface is said of that one. -->
                   <overrideCompatibilityChangeParameter>
@@ -876,76 +871,6 @@
               </parameter>
             </configuration>
             <executions>
-              <execution>
-                <id>0.1.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.1.0/${project.artifactId}.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>0.2.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.2.0/${project.artifactId}.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>0.3.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.3.0/${project.artifactId}.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>0.4.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.4.0/${project.artifactId}.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>0.5.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.5.0/${project.artifactId}.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
               <execution>
                 <id>0.6.0</id>
                 <phase>verify</phase>

@@ -33,8 +33,6 @@ import org.objectweb.asm.tree.MethodNode;
  * InternalApi}.
  *
  * <p>{@code bin/record-release} gives it the directories of the built release and of the baselines.
- *
- * <p>The older baselines of 0.1.0 have the types that {@code offered-types.txt} lists.
  */
 final class Baseline {
   private static final List<String> MODULES =

@@ -29,12 +29,8 @@ class OfferedCommandsTest {
 
   record Call(String command, List<String> arguments) {}
 
-  /**
-   * Returns the calls of release 0.2.0 and later. The first release needs no file of its own,
-   * because the file of 0.2.0 also lists its arguments.
-   */
   static Stream<Call> calls() {
-    return Release.since(Release.V0_2_0).stream()
+    return Release.supported().stream()
         .map(release -> release.baselines().resolve("offered-settings.conf").toFile())
         .flatMap(file -> ConfigFactory.parseFile(file).getConfig("commands").entrySet().stream())
         .map(

@@ -36,6 +36,14 @@ public enum Release {
     return Stream.of(values()).filter(release -> release.compareTo(first) >= 0).toList();
   }
 
+  /**
+   * Returns the releases whose programs, settings and messages must keep working. Of the earlier
+   * ones, only the stored data has to open.
+   */
+  public static List<Release> supported() {
+    return since(V0_6_0);
+  }
+
   public static Release newest() {
     return values()[values().length - 1];
   }

@@ -16,15 +16,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.jar.JarFile;
 import org.apache.pekko.annotation.InternalApi;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that released enums, sealed types and records have not grown. An added constant, case or
@@ -37,63 +34,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class OfferedTypesTest {
   private static final String INTERNAL_CASES = "internal cases";
 
-  /**
-   * Records that gained components in 0.3.0. Their old constructors and accessors still work, but
-   * old record patterns no longer compile, and that cannot be fixed.
-   */
-  private static final List<String> RECORDS_GROWN_IN_0_3_0 =
-      List.of(
-          "api.Effect",
-          "message.NodeCommand$Applied",
-          "message.PeerMessage$Heartbeat",
-          "rules.AutopilotSettings",
-          "structures.RaftMap$Entries");
-
-  /** Sealed protocol message types that gained cases in 0.3.0. */
-  private static final List<String> MESSAGES_GROWN_IN_0_3_0 =
-      List.of("message.NodeCommand", "message.NodeCommand$Timeout", "message.PeerMessage");
-
-  /** All types of 0.1.0 that had changed by 0.3.0. */
-  private static final List<String> CHANGED_SINCE_0_1_0 =
-      List.of(
-          "api.RaftStatus",
-          "coordination.Ping",
-          "log.Configuration",
-          "log.HardState",
-          "log.LogEntry$Kind",
-          "log.Member",
-          "message.Header",
-          "message.NodeCommand",
-          "message.NodeCommand$Timeout",
-          "message.PeerMessage",
-          "message.PeerMessage$AppendEntries",
-          "message.PeerMessage$AppendReply",
-          "message.PeerMessage$ForwardProposal",
-          "message.PeerMessage$ForwardReply",
-          "message.PeerMessage$Heartbeat",
-          "message.PeerMessage$HeartbeatReply",
-          "message.PeerMessage$TimeoutNow",
-          "role.NodeSettings",
-          "testkit.Asked",
-          "testkit.Counters$Kind");
-
-  /**
-   * Returns the incompatible changes made up to 0.3.0. Do not extend the lists above: put new
-   * values and cases into a new type.
-   */
-  private static List<String> knownBreaks(Release release) {
-    List<String> names = new ArrayList<>();
-    if (release == Release.V0_1_0) {
-      names.addAll(CHANGED_SINCE_0_1_0);
-    } else if (release == Release.V0_2_0) {
-      names.addAll(RECORDS_GROWN_IN_0_3_0);
-      names.addAll(MESSAGES_GROWN_IN_0_3_0);
-    }
-    return names.stream().map(name -> "io.pekkoraft." + name).toList();
-  }
-
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void released_records_sealed_types_and_enums_are_unchanged(Release release) throws Exception {
     Map<String, List<String>> released = partsByType(release);
     assertThat(released).containsKey("io.pekkoraft.api.Outcome").hasSizeGreaterThan(50);
@@ -110,18 +52,7 @@ class OfferedTypesTest {
         changed.put(type.getKey(), "was " + before + ", is " + now);
       }
     }
-    assertThat(changed.keySet())
-        .as("the types that have changed since %s: %s", release, changed)
-        .isEqualTo(new TreeSet<>(knownBreaks(release)));
-  }
-
-  @Test
-  void each_type_with_a_known_incompatible_change_is_still_checked_against_release_0_3_0()
-      throws Exception {
-    Set<String> fixed = partsByType(Release.V0_3_0).keySet();
-    for (Release release : Release.values()) {
-      assertThat(knownBreaks(release)).isSubsetOf(fixed);
-    }
+    assertThat(changed).as("the types that have changed since %s", release).isEmpty();
   }
 
   private static Map<String, List<String>> partsByType(Release release) throws Exception {

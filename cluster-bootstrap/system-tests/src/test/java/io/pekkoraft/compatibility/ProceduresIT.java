@@ -1,11 +1,9 @@
 package io.pekkoraft.compatibility;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.Release;
-import io.pekkoraft.testing.Checkout;
 import io.pekkoraft.testing.Page;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
@@ -25,18 +23,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Follows the current manual, with the current {@code raft} tool, on a cluster of an earlier
- * release. Each journal partition has three replicas. The nodes run {@link ProceduresNode}, because
- * the carts example does not run on 0.3.0.
+ * release. Each journal partition has three replicas. The nodes run {@link ProceduresNode}.
  */
 @Tag("extended")
 @Tag("journal")
 class ProceduresIT {
   private static final String IDS = "abcd";
-  private static final String HOLD = "pekko-raft.without-features = [journal-2, key-limit]";
   private static final String ASK = " --member carts-a:2551";
   private static final String APPLICATION =
       """
@@ -75,27 +71,12 @@ class ProceduresIT {
     kill(IDS);
   }
 
-  /**
-   * Starts from 0.3.0, because only the upgrade from that release brings a new version of the
-   * journal's state machine. The setting {@code without-features} keeps the group on the old
-   * version.
-   */
   @Test
-  void an_upgrade_of_all_members_can_be_rolled_back_if_the_new_features_were_disabled()
-      throws Exception {
-    String old = ReleaseBuild.build(Release.V0_3_0, directory.resolve("release"));
+  void an_upgrade_of_all_members_can_be_rolled_back() throws Exception {
+    String old = ReleaseBuild.build(Release.newest(), directory.resolve("release"));
     start(old, "abc", "abc");
     add("1", "1");
-    assertThat(Checkout.ROOT.resolve("docs/operations/upgrade.md")).content(UTF_8).contains(HOLD);
-    Files.writeString(directory.resolve("application.conf"), APPLICATION + HOLD);
-
     restartInTurn(Program.CLASS_PATH, "2", "1+2");
-    Waiting.await("raft why names without-features as the reason for the old version")
-        .untilAsserted(
-            () ->
-                assertThat(run("raft why --group journal-placement" + ASK))
-                    .contains("without-features"));
-
     restartInTurn(old, "3", "1+2+3");
     kill("b");
     add("4", "1+2+3+4");
@@ -113,7 +94,7 @@ class ProceduresIT {
   }
 
   @ParameterizedTest
-  @EnumSource(from = "V0_3_0")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_tool_replaces_a_storage_node_that_runs_an_older_release(Release release)
       throws Exception {
     String build = ReleaseBuild.build(release, directory.resolve("release"));

@@ -24,7 +24,7 @@ import javax.tools.ToolProvider;
 
 /** Builds a released commit from the Git history, against the libraries of the present build. */
 final class ReleaseBuild {
-  /** The modules of a node. Since 0.4.0, some of them are nested in cluster-bootstrap. */
+  /** The modules of a node. Some of them are nested in cluster-bootstrap. */
   private static final String SOURCES = "(persistence|node|cluster-bootstrap(/[-\\w]+)?)/src/main";
 
   private ReleaseBuild() {}

@@ -26,19 +26,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The example projects of every release build and run against the present artifacts. They come from
- * the Git history, and only the version of pekko-raft is changed in their POMs.
+ * The example projects of each supported release build and run against the present artifacts. They
+ * come from the Git history, and only the version of pekko-raft is changed in their POMs.
  */
 @Tag("extended")
 @Tag("applications")
@@ -77,7 +74,7 @@ class ReleasedProgramsIT {
   }
 
   static Stream<Arguments> projectsWithTests() {
-    return Stream.of(Release.values())
+    return Release.supported().stream()
         .flatMap(
             release ->
                 projects(release).stream()
@@ -86,22 +83,6 @@ class ReleasedProgramsIT {
                     .map(name -> Arguments.of(release, name)));
   }
 
-  static List<Release> sinceTheJournal() {
-    return Release.since(Release.V0_3_0);
-  }
-
-  static List<Release> sinceTheNestedModules() {
-    return Release.since(Release.V0_4_0);
-  }
-
-  static List<Release> sinceTheSingletonExample() {
-    return Release.since(Release.V0_5_0);
-  }
-
-  /**
-   * This also tests the artifact {@code pekko-raft-parent}, because the inventory example imported
-   * it as its BOM before 0.3.0.
-   */
   @ParameterizedTest
   @MethodSource("projectsWithTests")
   void a_project_passes_its_tests(Release release, String name) throws IOException {
@@ -109,7 +90,7 @@ class ReleasedProgramsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void three_processes_of_the_shaded_jar_form_a_group(Release release) throws IOException {
     Path project = project(release, "shaded-jar");
     maven(project, "package");
@@ -131,7 +112,7 @@ class ReleasedProgramsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_spring_boot_application_counts_a_visitor(Release release) throws IOException {
     Path project = project(release, "spring-boot");
     maven(project, "package");
@@ -145,35 +126,8 @@ class ReleasedProgramsIT {
     assertThat(answer(shop, "POST", port, "/visitors", "")).isEqualTo("200 1");
   }
 
-  @Test
-  void the_application_with_the_bom_of_0_2_0_counts_a_visitor() throws IOException {
-    runWithOneDependency(Release.V0_2_0, "shop.Shop");
-  }
-
-  @Test
-  void the_application_with_one_dependency_counts_a_visitor() throws IOException {
-    runWithOneDependency(
-        Release.V0_3_0,
-        "shop.Shop",
-        "-Drelease.artifact=pekko-raft-cluster-bootstrap",
-        "-Drelease.type=jar");
-  }
-
   @ParameterizedTest
-  @ValueSource(strings = {"pekko-raft-journal", "pekko-raft-scala-journal_2.13"})
-  void an_entity_counts_a_visitor_when_the_journal_is_a_pom_dependency(String artifact)
-      throws IOException {
-    runWithOneDependency(
-        Release.V0_3_0,
-        "shop.Visits",
-        "-Drelease.artifact=" + artifact,
-        "-Drelease.type=pom",
-        "-Drelease.sources=journal/java",
-        "-Drelease.resources=journal/resources");
-  }
-
-  @ParameterizedTest
-  @MethodSource("sinceTheNestedModules")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_application_that_depends_on_the_core_counts_a_visitor(Release release)
       throws IOException {
     runWithOneDependency(
@@ -181,7 +135,7 @@ class ReleasedProgramsIT {
   }
 
   @ParameterizedTest
-  @MethodSource("sinceTheNestedModules")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_entity_that_depends_on_the_journal_plugin_counts_a_visitor(Release release)
       throws IOException {
     runWithOneDependency(
@@ -218,21 +172,21 @@ class ReleasedProgramsIT {
 
   /** The project's POM starts the server, and fails the build unless it exits with code 0. */
   @ParameterizedTest
-  @MethodSource("sinceTheJournal")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_project_that_depends_on_the_server_starts_it(Release release) throws IOException {
     Path project = project(release, "main");
     assertThat(maven(project, "process-sources")).contains("pekko-raft " + ProductVersion.get());
   }
 
   @ParameterizedTest
-  @MethodSource("sinceTheJournal")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_scala_application_gets_an_answer_from_its_group(Release release) throws IOException {
     Path project = project(release, SCALA_SHOP);
     assertThat(maven(project, "process-classes")).contains("apples: Success(5)");
   }
 
   @ParameterizedTest
-  @MethodSource("sinceTheNestedModules")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_journal_works_beside_kafka_streams(Release release) throws IOException {
     Path project = project(release, "other-libraries");
     maven(project, "package");
@@ -247,7 +201,7 @@ class ReleasedProgramsIT {
   }
 
   @ParameterizedTest
-  @MethodSource("sinceTheJournal")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_carts_store_an_item_and_their_projection_counts_it(Release release) throws IOException {
     Path project = project(release, "carts");
     maven(project, "package");
@@ -271,7 +225,7 @@ class ReleasedProgramsIT {
   }
 
   @ParameterizedTest
-  @MethodSource("sinceTheSingletonExample")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_singleton_answers_all_three_nodes(Release release) throws IOException {
     Path project = project(release, "singleton");
     maven(project, "package");

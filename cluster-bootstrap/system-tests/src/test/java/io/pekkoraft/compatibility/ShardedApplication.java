@@ -28,7 +28,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
  * One Cluster node of {@link UpgradeIT}. It adds new items to the sharded carts of {@link Shop},
- * and reports each confirmed one as a round. It runs on 0.3.0 too, so it may use only that API.
+ * and reports each confirmed one as a round. It runs on 0.6.0 too, so it may use only that API.
  *
  * <p>Its input has the commands {@code pause}, {@code read} and {@code stop}.
  */

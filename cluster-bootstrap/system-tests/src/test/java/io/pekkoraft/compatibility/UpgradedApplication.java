@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One process of {@link UpgradeIT}: a member or a client, which writes, counts, locks and watches,
- * and reports each answer. It runs on 0.2.0 too, so it may use only that API.
+ * and reports each answer. It runs on 0.6.0 too, so it may use only that API.
  *
  * <p>Its input has the commands {@code leader ID}, {@code pause} and {@code stop}.
  */
-@SuppressWarnings("deprecation") // it also runs with the jars of 0.2.0
+@SuppressWarnings("deprecation") // the tests of upgrades cover the deprecated methods too
 final class UpgradedApplication {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final long MILLIS_BETWEEN_ROUNDS = 50;

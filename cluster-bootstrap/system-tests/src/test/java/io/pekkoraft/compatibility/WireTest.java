@@ -136,7 +136,7 @@ class WireTest {
    * the old ones, so the old body must be a prefix of the new body.
    */
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_messages_of_a_release_can_be_decoded(Release release) throws IOException {
     Map<String, String> examples = read(release.baselines().resolve(FILE));
     assertThat(examples).hasSizeGreaterThan(50);
@@ -147,11 +147,6 @@ class WireTest {
               .as(example)
               .startsWith(encoded.substring(2 * bodyAt(example)));
         });
-  }
-
-  /** Members of 0.1.0 cannot communicate with later versions. */
-  static List<Release> releases() {
-    return Release.since(Release.V0_2_0);
   }
 
   @Test

@@ -29,15 +29,11 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,26 +41,13 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * Checks that existing configurations, scripts and systemd units keep working. Each release has a
  * file {@code offered-settings.conf} in {@code src/test/compatibility}, which lists its settings,
- * variables and arguments. {@code HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes,
- * and {@code OfferedCommandsTest} starts the programs that the scripts run.
+ * variables and arguments. {@code OfferedRoutesTest} checks the HTTP routes, and {@code
+ * OfferedCommandsTest} starts the programs that the scripts run.
  */
 class OfferedSettingsTest {
-  private static final Config FIRST = read(Release.V0_1_0);
-
   private static final Config DELIBERATE =
       ConfigFactory.parseFile(
-          Release.V0_1_0.baselines().resolveSibling("changed-defaults.conf").toFile());
-
-  /**
-   * Settings whose defaults have changed because they were harmful in the first release. The keys
-   * must still exist. The old default of the recovery timeout made slow starts fail.
-   */
-  private static final Set<String> CORRECTED =
-      Set.of("pekko-raft.persistence.journal.recovery-event-timeout");
-
-  /** Limits that allow more than they did in the first release. */
-  private static final Set<String> RAISED =
-      Set.of("pekko-raft.max-command-bytes", "pekko-raft.node.max-value-bytes");
+          Release.newest().baselines().resolveSibling("changed-defaults.conf").toFile());
 
   @TempDir Path temporary;
 
@@ -72,32 +55,17 @@ class OfferedSettingsTest {
     return ConfigFactory.parseFile(release.baselines().resolve("offered-settings.conf").toFile());
   }
 
-  /**
-   * Returns the releases to check. Release 0.1.0 is omitted, because the file of 0.2.0 also lists
-   * all variables and arguments of 0.1.0.
-   */
-  static List<Release> releases() {
-    return Release.since(Release.V0_2_0);
-  }
-
-  /** Returns the releases whose files also list includes, options and scripts. */
-  static List<Release> releasesWithFullLists() {
-    return Release.since(Release.V0_3_0);
-  }
-
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void each_key_keeps_its_default(Release release) {
     Config packaged = ConfigFactory.defaultReference();
     Config keys = read(release).withOnlyPath("pekko-raft");
     assertThat(keys.entrySet()).hasSizeGreaterThan(60);
-    Predicate<String> mayChange =
-        key -> release == Release.V0_1_0 && (CORRECTED.contains(key) || isRaised(key, packaged));
-    assertThat(changed(keys, DELIBERATE, packaged, mayChange)).isEmpty();
+    assertThat(changed(keys, DELIBERATE, packaged)).isEmpty();
   }
 
   @ParameterizedTest
-  @MethodSource("releasesWithFullLists")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void each_include_file_keeps_its_settings(Release release) {
     Config includes = read(release).getConfig("includes");
     assertThat(includes.root()).hasSizeGreaterThan(3);
@@ -106,20 +74,17 @@ class OfferedSettingsTest {
       String section = "includes." + name;
       Config deliberate =
           DELIBERATE.hasPath(section) ? DELIBERATE.getConfig(section) : ConfigFactory.empty();
-      assertThat(changed(includes.getConfig(name), deliberate, packaged, key -> false))
-          .as(name)
-          .isEmpty();
+      assertThat(changed(includes.getConfig(name), deliberate, packaged)).as(name).isEmpty();
     }
   }
 
-  private static Map<String, String> changed(
-      Config release, Config deliberate, Config packaged, Predicate<String> mayChange) {
+  private static Map<String, String> changed(Config release, Config deliberate, Config packaged) {
     Map<String, String> changed = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> key : release.entrySet()) {
       String path = key.getKey();
       Object expected = valueOf(path, deliberate.hasPathOrNull(path) ? deliberate : release);
       Object now = valueOf(path, packaged);
-      if (!now.equals(expected) && (now.equals("no key") || !mayChange.test(path))) {
+      if (!now.equals(expected)) {
         changed.put(path, expected + " -> " + now);
       }
     }
@@ -130,29 +95,16 @@ class OfferedSettingsTest {
     return config.hasPath(path) ? config.getAnyRef(path) : "no key";
   }
 
-  private static boolean isRaised(String key, Config packaged) {
-    return RAISED.contains(key) && packaged.getBytes(key) > FIRST.getBytes(key);
-  }
-
-  @Test
-  void each_variable_of_the_first_release_reaches_the_loaded_configuration() {
-    checkVariables(FIRST, environment -> ConfigurationLoader.load(null, environment).all());
-  }
-
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void each_environment_variable_still_sets_its_configuration_key(Release release) {
-    checkVariables(read(release), Environment::read); // The full loader would open files.
-  }
-
-  private static void checkVariables(Config release, Function<Map<String, String>, Config> reader) {
-    Config variables = release.getConfig("variables");
+    Config variables = read(release).getConfig("variables");
     Map<String, String> environment = new HashMap<>();
     variables
         .root()
         .keySet()
         .forEach(name -> environment.put(name, variables.getString(name + ".given")));
-    Config read = reader.apply(environment);
+    Config read = Environment.read(environment); // The full loader would open files.
     for (String name : environment.keySet()) {
       String key = variables.getString(name + ".key");
       assertThat(
@@ -165,7 +117,7 @@ class OfferedSettingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void environment_variables_that_set_no_configuration_key_are_still_recognized(Release release) {
     assertThat(read(release).getStringList("other-variables")).allMatch(Environment::isKnown);
   }
@@ -189,7 +141,7 @@ class OfferedSettingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releasesWithFullLists")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void each_script_still_offers_its_arguments(Release release) {
     Config scripts = read(release).getConfig("scripts");
     for (String name : scripts.root().keySet()) {
@@ -208,7 +160,7 @@ class OfferedSettingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releasesWithFullLists")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void each_command_still_has_the_options_of_the_release(Release release) {
     Map<String, List<String>> present = new HashMap<>();
     addOptions(new CommandLine(RaftCommand.class).getCommandSpec(), present);
@@ -236,7 +188,7 @@ class OfferedSettingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_run_node_script_keeps_its_flags(Release release) throws IOException {
     String script = Files.readString(Checkout.file("bin/run-node"));
     assertThat(read(release).getStringList("run-node"))
@@ -245,7 +197,7 @@ class OfferedSettingsTest {
 
   /** An error about the missing directory proves that the command line was parsed. */
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_raft_tool_still_accepts_the_commands_of_the_release(Release release) {
     String missing = temporary.resolve("missing").toString();
     for (String line : read(release).getStringList("raft")) {
@@ -272,7 +224,7 @@ class OfferedSettingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_log_tool_still_accepts_the_commands_of_the_release(Release release) throws IOException {
     List<String> shown = Page.of("docs/storage.md").find("(?m)^bin/log-tool (.*?) +#");
     assertThat(shown).hasSize(4);
@@ -288,7 +240,7 @@ class OfferedSettingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_test_kit_still_reads_the_system_properties_of_the_release(Release release)
       throws IOException {
     StringBuilder sources = new StringBuilder();

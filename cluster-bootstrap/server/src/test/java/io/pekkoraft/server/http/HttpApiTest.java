@@ -3,10 +3,8 @@ package io.pekkoraft.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.cluster.Release;
 import io.pekkoraft.log.NodeId;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -320,22 +318,6 @@ class HttpApiTest {
     assertAnswer(post("/kv/k"), 405, "GET, HEAD, PUT, DELETE");
     assertAnswer(delete("/status"), 405, "GET");
     assertThat(header(answer(post("/kv-local/k")), "Allow")).isEqualTo("GET, HEAD");
-  }
-
-  @Test
-  void every_route_of_the_first_release_still_works() {
-    answer(put("/kv/KEY").withEntity("v"));
-    List<String> routes =
-        ConfigFactory.parseFile(
-                Release.V0_1_0.baselines().resolve("offered-settings.conf").toFile())
-            .getStringList("routes");
-    assertThat(routes).hasSize(6);
-    for (String route : routes) {
-      HttpMethod method = HttpMethods.lookup(route.split(" ", -1)[0]).orElseThrow();
-      HttpRequest request = request(method, route.split(" ", -1)[1]);
-      assertThat(answer(request).status().isSuccess()).as(route).isTrue();
-      answer(put("/kv/KEY").withEntity("v"));
-    }
   }
 
   @Test

@@ -49,23 +49,13 @@ class OfferedRoutesTest {
             .toList();
     node.members = new Configuration(members.subList(0, 3), members.subList(3, 4));
     node.backup = new byte[] {1};
-  }
-
-  /**
-   * Returns the releases to check. Release 0.1.0 is omitted, because {@code HttpApiTest} checks its
-   * six routes.
-   */
-  static List<Release> releases() {
-    return Release.since(Release.V0_2_0);
+    node.state.useVersion(node.state.newestVersion());
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("io.pekkoraft.cluster.Release#supported")
   void each_request_gets_the_status_headers_and_fields_that_the_release_gave(Release release)
       throws IOException {
-    if (release != Release.V0_2_0) { // Release 0.2.0 knew only state machine version 1.
-      useNewestVersion();
-    }
     List<String> lines = Files.readAllLines(release.baselines().resolve("requests.txt"));
     assertThat(lines).hasSizeGreaterThan(40);
     for (String line : lines) {
@@ -79,7 +69,6 @@ class OfferedRoutesTest {
     OfferedRoutesTest test = new OfferedRoutesTest();
     try {
       test.giveTheNodeMembersAndABackup();
-      test.useNewestVersion();
       List<String> lines = new ArrayList<>();
       for (String line : Files.readAllLines(Path.of(arguments[0]))) {
         String request = line.split(" +# ", 2)[0];
@@ -89,10 +78,6 @@ class OfferedRoutesTest {
     } finally {
       test.stop();
     }
-  }
-
-  private void useNewestVersion() {
-    node.state.useVersion(node.state.newestVersion());
   }
 
   private HttpResponse ask(String request) {
