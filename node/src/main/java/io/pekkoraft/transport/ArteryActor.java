@@ -17,6 +17,12 @@ final class ArteryActor implements Recipient {
   /** The space reserved for Artery's header and the message's own header. */
   private static final int OVERHEAD_BYTES = 8 << 10;
 
+  /**
+   * Artery's default frame size. Larger frames are not used, whatever this process allows, because
+   * a receiver closes the connection at a frame that exceeds its own limit.
+   */
+  private static final long USUAL_FRAME_BYTES = 256 << 10;
+
   private final Recipient whole;
   private final Recipient parts;
   private final Config config;
@@ -32,7 +38,7 @@ final class ArteryActor implements Recipient {
   private volatile @Nullable Frame frame;
 
   /**
-   * Artery's maximum frame sizes.
+   * The sizes of the largest frames to send.
    *
    * @param bytes the limit for the target actor
    * @param partBytes the limit for the {@link PartsActor}
@@ -64,13 +70,14 @@ final class ArteryActor implements Recipient {
   private Frame frame() {
     Frame known = frame;
     if (known == null) {
-      known =
-          new Frame(
-              RemotingCheck.frameBytes(config, "/system/" + actor),
-              RemotingCheck.frameBytes(config, "/system/" + PartsActor.NAME));
+      known = new Frame(frameBytes(actor), frameBytes(PartsActor.NAME));
       frame = known;
     }
     return known;
+  }
+
+  private long frameBytes(String name) {
+    return Math.min(USUAL_FRAME_BYTES, RemotingCheck.frameBytes(config, "/system/" + name));
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import io.pekkoraft.server.ConfigurationFile;
+import io.pekkoraft.transport.Transport;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -22,6 +23,9 @@ final class ToolSettings {
   private static final String SSL = "pekko.remote.artery.ssl";
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
   private static final String HOST = "pekko.remote.artery.canonical.hostname";
+
+  /** Members of 0.6.0 fill the frames that their own settings allow, up to a whole message. */
+  private static final long FRAME_BYTES = Transport.MAX_BYTES + (64 << 10);
 
   /**
    * Settings that override all other sources, including system properties and any {@code
@@ -94,8 +98,12 @@ final class ToolSettings {
   }
 
   private static Config connection(Config application, InetAddress here) {
+    long frame = Math.max(FRAME_BYTES, application.withOnlyPath(FRAME).resolve().getBytes(FRAME));
     Config plain =
-        application.withOnlyPath(TRANSPORT).withFallback(application.withOnlyPath(FRAME)).resolve();
+        application
+            .withOnlyPath(TRANSPORT)
+            .withFallback(ConfigFactory.parseMap(Map.of(FRAME, frame)))
+            .resolve();
     if (!plain.getString(TRANSPORT).equalsIgnoreCase("tls-tcp")) {
       return plain;
     }
