@@ -1,6 +1,11 @@
 package io.pekkoraft.persistence.file;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,17 +49,27 @@ public final class FailedReads {
     }
   }
 
-  /**
-   * Returns whether the disk accepts writes. This method rewrites and flushes a directory's
-   * metadata, so it needs neither a file nor free space.
-   */
+  /** Returns whether the disk accepts a change of a directory, and flushes it. */
   private static boolean diskAcceptsWrites(Path directory) {
     try {
-      Files.setLastModifiedTime(directory, Files.getLastModifiedTime(directory));
+      touch(directory);
       DirectoryStorage.sync(directory);
       return true;
     } catch (IOException failed) {
       return false;
+    }
+  }
+
+  /**
+   * Rewrites a directory's time, which needs no free space. Only its owner may do that, so other
+   * users create an empty file, and delete it at once.
+   */
+  private static void touch(Path directory) throws IOException {
+    try {
+      Files.setLastModifiedTime(directory, Files.getLastModifiedTime(directory));
+    } catch (FileSystemException refused) {
+      Files.newByteChannel(directory.resolve("write-probe.tmp"), CREATE, WRITE, DELETE_ON_CLOSE)
+          .close();
     }
   }
 
