@@ -40,7 +40,12 @@
         <artifactId>config</artifactId>
         <version>1.4.10</version>
       </dependency>
-      <!-- Cluster Bootstrap brings these. All modules of Pekko HTTP must have one version. -->
+      <!-- Cluster Bootstrap and pekko-raft bring these. All modules of Pekko HTTP must have one version. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http_2.13</artifactId>
+        <version>1.3.0</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-http-core_2.13</artifactId>
