@@ -97,12 +97,13 @@ public final class MemberProcesses implements AutoCloseable {
     return text.append("  ]\n}\n").toString();
   }
 
-  /** Membership changes are accepted only from localhost, so the node must also listen there. */
+  /** {@link #raft} asks a node at its loopback address, so the node must also listen there. */
   private String httpHost(int node) {
     return founders < ids.size() && network != null ? "0.0.0.0" : httpHosts.get(node);
   }
 
-  private Path data(int node) {
+  /** Returns the node's data directory. */
+  public Path data(int node) {
     return directory.resolve("data-" + ids.get(node));
   }
 

@@ -21,6 +21,9 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>Each node has two addresses. The other nodes use its peer address, which can be cut off or
  * changed. Clients use its client address, which is fixed and always reachable.
+ *
+ * <p>The network is private and its data is thrown away. So its processes need no secret, no token
+ * and no {@code raft init}, unless a test calls {@link #setVariables}.
  */
 public final class Namespaces implements AutoCloseable {
   private static final String PREFIX = "pekkoraft-";
@@ -50,6 +53,10 @@ public final class Namespaces implements AutoCloseable {
   private final List<String> ids;
   private final Map<String, Integer> hosts = new LinkedHashMap<>();
   private final Path hostsFile;
+
+  /** These are variables and not settings, because a release refuses keys that it does not know. */
+  private Map<String, String> variables =
+      Map.of("PEKKO_RAFT_TRUST_NETWORK", "on", "PEKKO_RAFT_AUTO_INIT", "on");
 
   private Namespaces(List<String> ids) throws IOException {
     this.ids = ids;
@@ -159,6 +166,11 @@ public final class Namespaces implements AutoCloseable {
     return members;
   }
 
+  /** Replaces the environment variables in the command prefixes that are returned from now on. */
+  public void setVariables(Map<String, String> variables) {
+    this.variables = variables;
+  }
+
   /** Returns, for each node, the command prefix that runs a program in its namespace. */
   public Map<String, List<String>> around() {
     Map<String, List<String>> around = new LinkedHashMap<>();
@@ -178,7 +190,11 @@ public final class Namespaces implements AutoCloseable {
    */
   private List<String> within(String namespace) {
     String script = "mount --bind \"$0\" " + HOSTS_FILE + " && exec \"$@\"";
-    return List.of("ip", "netns", "exec", namespace, "sh", "-c", script, hostsFile.toString());
+    List<String> words = new ArrayList<>(List.of("env"));
+    variables.forEach((name, value) -> words.add(name + "=" + value));
+    words.addAll(
+        List.of("ip", "netns", "exec", namespace, "sh", "-c", script, hostsFile.toString()));
+    return List.copyOf(words);
   }
 
   /** Drops all packets in one direction, by sending them to an unused MAC address. */
