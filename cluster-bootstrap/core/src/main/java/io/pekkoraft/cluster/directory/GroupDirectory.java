@@ -13,6 +13,7 @@ import java.nio.file.Path;
 public final class GroupDirectory {
   static final String STARTED = "STARTED";
   private static final String RETURNED = "RETURNED";
+  static final String ONLY_COPY = "ONLY-COPY";
   public static final String SNAPSHOTS = "snapshots";
   public static final String STORE = "store";
 
@@ -23,6 +24,7 @@ public final class GroupDirectory {
   private final boolean isNew;
   private volatile boolean started;
   private volatile boolean returned;
+  private volatile boolean onlyCopy;
 
   /**
    * Information about earlier members with this group name in the same data directory.
@@ -67,7 +69,10 @@ public final class GroupDirectory {
         started = marked || !snapshots.list().isEmpty();
       }
       boolean returned = files.list().contains(RETURNED);
-      return new GroupDirectory(provider, path, identity, history, isNew, started, returned);
+      GroupDirectory directory =
+          new GroupDirectory(provider, path, identity, history, isNew, started, returned);
+      directory.onlyCopy = files.list().contains(ONLY_COPY);
+      return directory;
     }
   }
 
@@ -136,6 +141,32 @@ public final class GroupDirectory {
     if (isLater() && !returned) {
       mark(RETURNED);
       returned = true;
+    }
+  }
+
+  /**
+   * Whether the group was restored or recovered here, and has had no other voter since. The
+   * settings then list members that have none of its data, so this member must not be replaced by a
+   * new one.
+   */
+  public boolean isOnlyCopy() {
+    return onlyCopy;
+  }
+
+  /** Makes {@link #isOnlyCopy} true, durably. Blocks. */
+  public void markOnlyCopy() throws IOException {
+    mark(ONLY_COPY);
+    onlyCopy = true;
+  }
+
+  /** Makes {@link #isOnlyCopy} false, durably. Blocks. */
+  public synchronized void markReplicated() throws IOException {
+    if (onlyCopy) {
+      try (Storage files = provider.open(path)) {
+        files.delete(ONLY_COPY);
+        files.syncDirectory();
+      }
+      onlyCopy = false;
     }
   }
 

@@ -135,7 +135,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
     }
 
     private Ownership replaceMembers(LocalNode owner, String lost) throws IOException {
-      if (!claim.comesBack() || !(claim.knowsOthers() || haveAllGroupsGrown())) {
+      if (!claim.comesBack() || !(claim.knowsOthers() || haveAllGroupsGrown()) || hasOnlyCopy()) {
         throw OperatorException.refused(
             "NEEDS_READMISSION: the data directory "
                 + directory
@@ -160,6 +160,17 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
 
     private boolean haveAllGroupsGrown() throws IOException {
       return groups().stream().allMatch(group -> new GrowthMark(files, group).isSet());
+    }
+
+    private boolean hasOnlyCopy() throws IOException {
+      for (String group : groups()) {
+        try (Storage ofGroup = provider.open(directory.resolve(DataDirectory.GROUP + group))) {
+          if (ofGroup.list().contains(GroupDirectory.ONLY_COPY)) {
+            return true;
+          }
+        }
+      }
+      return false;
     }
 
     private String has(String lost) throws IOException {

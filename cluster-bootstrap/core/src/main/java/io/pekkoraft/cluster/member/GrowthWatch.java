@@ -8,8 +8,9 @@ import org.slf4j.event.Level;
  * Notices that the group of a node whose settings list no other member has gained other voters. By
  * its settings, such a node would take itself for the whole group. This class therefore keeps the
  * {@link GrowthMark}, so that the node rejoins if its log is damaged. It also warns the operator,
- * because the mark is lost with the disk, and the node would then form a second group. One instance
- * serves one run of the member.
+ * because the mark is lost with the disk, and the node would then form a second group. In the same
+ * way, it removes the mark by which a restored or recovered member knows that it has the only copy.
+ * One instance serves one run of the member.
  */
 final class GrowthWatch {
   private static final String COULD_FORM_AGAIN =
@@ -30,7 +31,7 @@ final class GrowthWatch {
 
   /** Called after {@link LocalMembership} has learned of the new members. */
   void membersChanged() {
-    if (!membership.listsOnlyItself()) {
+    if (!membership.listsOnlyItself() && !membership.directory().isOnlyCopy()) {
       return;
     }
     if (couldFormSecondGroup() && !hasWarned.getAndSet(true)) {

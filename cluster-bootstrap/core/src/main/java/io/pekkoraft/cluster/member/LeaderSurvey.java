@@ -16,7 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Asks the other processes whether a group works without this process's member. Thread-safe. */
+/**
+ * Asks the other processes whether a group works without this process's member. Thread-safe.
+ *
+ * <p>A member that cannot read its log does not know its epoch, so the answers may come from a
+ * group that was restored without it, or from the old members of a group that it has replaced. Such
+ * a group lacks the member's writes. Only a group that lists the member's incarnation counts.
+ */
 final class LeaderSurvey {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -39,7 +45,9 @@ final class LeaderSurvey {
             processes.stream()
                 .map(process -> ask(process, own, answers).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .handle((all, someAreSilent) -> answers.stream().anyMatch(it -> leads(it, answers)));
+        .handle(
+            (all, someAreSilent) ->
+                answers.stream().anyMatch(it -> knows(it, own) && leads(it, answers)));
   }
 
   private CompletionStage<?> ask(String process, Identity own, List<RaftStatus> answers) {
@@ -57,6 +65,10 @@ final class LeaderSurvey {
                     .forEach(it -> here.surveyed().add(it.address()));
               }
             });
+  }
+
+  private static boolean knows(RaftStatus status, Identity own) {
+    return status.configuration().has(own.node(), own.incarnation());
   }
 
   /** A witness does not count as the leader, because it has no state to give to a new member. */

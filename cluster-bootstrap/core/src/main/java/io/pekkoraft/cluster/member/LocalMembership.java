@@ -75,7 +75,8 @@ final class LocalMembership {
     this.directory = data.group(group);
     this.growth = new GrowthMark(data.files(), group);
     this.wasGrown = listsOnlyItself() && growth.isSet();
-    this.isAlone = listsOnlyItself() && !directory.isLater() && !wasGrown;
+    this.isAlone =
+        directory.isOnlyCopy() || (listsOnlyItself() && !directory.isLater() && !wasGrown);
   }
 
   Identity identity() {
@@ -141,7 +142,7 @@ final class LocalMembership {
 
   /**
    * Whether this member is the only voter. Until the log is read, the answer is based on the
-   * settings.
+   * settings and on the marks in the data directory.
    */
   boolean isAlone() {
     return isAlone;
@@ -186,7 +187,16 @@ final class LocalMembership {
 
   /** Records in the data directory whether the group has other voters. Blocks. */
   void updateGrowthMark() {
-    growth.update(() -> !isAlone);
+    if (listsOnlyItself()) {
+      growth.update(() -> !isAlone);
+    }
+    try {
+      if (!isAlone) {
+        directory.markReplicated();
+      }
+    } catch (IOException e) {
+      LOG.warn("the data directory cannot be marked as replicated: {}", e.toString());
+    }
   }
 
   /** Records that the log was initialized. From now on, an empty log means data loss. Blocks. */

@@ -30,8 +30,10 @@ final class UnreadableLog {
 
   private static final String IF_IT_LASTS =
       ". Check the storage, and keep this data directory. This member goes on by itself when it can"
-          + " read its data, or when all groups of this process have a leader without it."
-          + " If neither can happen, see bin/raft recover --help";
+          + " read its data, or when all groups of this process still list it and have a leader"
+          + " without it. If it was removed, or its groups were restored on another node, rename"
+          + " the directory and let this node join with an empty one. If no majority is left, see"
+          + " bin/raft recover --help";
 
   private static final String BY_OPERATOR =
       ". Check the storage, keep this data directory, and start this process again. If only this"
@@ -145,8 +147,10 @@ final class UnreadableLog {
     if (!waits.test(lifecycle.state())) {
       return;
     }
-    boolean isDispensable = isLed && led;
-    isLed = led;
+    boolean wasLed = isLed;
+    // A repair of single groups keeps the incarnation, so the old members may list this one.
+    isLed = led && !membership.directory().isOnlyCopy();
+    boolean isDispensable = wasLed && isLed;
     boolean isLogUnreadable =
         WalStores.get(Adapter.toClassic(here.system()))
             .isUnreadable(here.configuration().journalPlugin());

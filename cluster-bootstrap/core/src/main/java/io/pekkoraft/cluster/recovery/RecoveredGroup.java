@@ -94,6 +94,7 @@ public final class RecoveredGroup {
     writeFormation(log, self, new Proposal(group, first));
     writeLog(log, new Founded(group, self.node(), self.incarnation(), first), alone, state, term);
     directory.markStarted();
+    directory.markOnlyCopy();
   }
 
   private static void writeFormation(OfflineLog log, Identity self, Proposal proposal)
