@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.RestoreRule.Answer;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.RestoredLog;
 import io.pekkoraft.cluster.formation.Identity;
@@ -46,12 +47,12 @@ final class RivalSurvey {
 
   /**
    * @param onRival receives the status of each member that is a rival, before the stage completes
-   * @return a stage that says whether the process is still starting, so that it may yet turn out to
-   *     be a rival. The stage fails if the process does not answer
+   * @return a stage that fails if the process does not answer
    */
-  CompletionStage<Boolean> ask(String process, int round, Consumer<RaftStatus> onRival) {
+  CompletionStage<Answer> ask(String process, int round, Consumer<RaftStatus> onRival) {
     return ask(process, new RemoteQuestion.Groups())
-        .thenCompose(groups -> ask(process, ((RemoteAnswer.Groups) groups).all(), round, onRival));
+        .thenCompose(groups -> ask(process, ((RemoteAnswer.Groups) groups).all(), round, onRival))
+        .thenApply(claimsData -> claimsData ? Answer.CLAIMS_DATA : Answer.COMPLETE);
   }
 
   private CompletionStage<Boolean> ask(
@@ -74,7 +75,7 @@ final class RivalSurvey {
                 .map(group -> ask(process, new RemoteQuestion.Status(group)).thenAccept(onAnswer))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(all -> isStarting(process, groups, statuses));
+        .thenCompose(all -> claimsData(process, groups, statuses));
   }
 
   /**
@@ -107,12 +108,14 @@ final class RivalSurvey {
    * Finds out whether a process has data of a restored group, but does not run its member yet. A
    * client and a node with an empty disk run no member either, so the statuses are not enough.
    */
-  private CompletionStage<Boolean> isStarting(
+  private CompletionStage<Boolean> claimsData(
       String process, List<String> groups, List<RaftStatus> statuses) {
     Set<String> notRunning = new HashSet<>(restored.keySet());
     groups.forEach(notRunning::remove);
     for (RaftStatus status : statuses) {
-      if (status.role() == RaftStatus.Role.RECOVERING) {
+      if (status.role() == RaftStatus.Role.FAILED && status.lastIndex() == 0) {
+        notRunning.add(status.group().group()); // The member may have failed to read its log.
+      } else if (status.role() == RaftStatus.Role.RECOVERING) {
         if (status.group().incarnation() != 0) {
           return CompletableFuture.completedFuture(true); // The member is reading its log.
         }

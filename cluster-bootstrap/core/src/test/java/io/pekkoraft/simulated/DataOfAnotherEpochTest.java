@@ -120,6 +120,25 @@ class DataOfAnotherEpochTest {
     assertThat(add("a")).isEqualTo(4);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "pekko-raft.node.readmission = by-operator"})
+  void a_restored_node_waits_for_as_long_as_another_node_says_that_it_has_data(String setting) {
+    cluster.configure("b", Tallies.LISTED + setting);
+    startUnreadable("b");
+    backup.restoreWithCheckAt("a", "a");
+    cluster.start("a");
+
+    cluster.elapse(Duration.ofSeconds(150));
+    assertThat(status("a").leader()).isNull();
+
+    cluster.crash("b");
+    disk("b").heal();
+    cluster.elapse(Duration.ofSeconds(20));
+    cluster.start("b");
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(status("a").reason()).contains("is still running on the node 'b'");
+  }
+
   /** Leaves a stopped, with a third write that the old members lack. */
   private void recoverAndWrite(Set<String> groups) throws IOException {
     disk("a").settle();

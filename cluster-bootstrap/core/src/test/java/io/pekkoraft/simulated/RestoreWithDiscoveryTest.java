@@ -143,7 +143,7 @@ class RestoreWithDiscoveryTest {
   }
 
   @Test
-  void the_restored_node_warns_and_leads_after_a_minute_if_a_process_never_starts_its_member() {
+  void the_restored_node_warns_and_waits_until_a_process_that_never_starts_its_member_is_stopped() {
     restartWithoutGroup("b");
     Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.cluster.RestoreCheck");
     ListAppender<ILoggingEvent> warnings = new ListAppender<>();
@@ -158,12 +158,13 @@ class RestoreWithDiscoveryTest {
       logger.detachAppender(warnings);
     }
 
+    assertThat(status("d").leader()).isNull();
+    assertThat(warnings.list.get(0).getFormattedMessage())
+        .contains("waits for", "@b:", "stop them");
+
+    cluster.crash("b");
+    cluster.elapse(Duration.ofSeconds(80));
     assertThat(status("d").role()).isEqualTo(RaftStatus.Role.LEADER);
-    assertThat(warnings.list)
-        .extracting(ILoggingEvent::getFormattedMessage)
-        .singleElement()
-        .asString()
-        .contains("no longer waits for", "@b:");
   }
 
   private void restartWithoutGroup(String process) {

@@ -132,7 +132,7 @@ public final class LocalMember extends MemberRequests {
     }
     lifecycle.stillForming(
         "this node was restored or recovered, and first asks whether its groups still run"
-            + " elsewhere");
+            + " elsewhere. If this lasts, the log names the nodes that it waits for");
     var unused =
         refusal
             .thenRun(() -> lifecycle.unlessStopped(() -> formAfter(refusal)))
