@@ -312,9 +312,9 @@ public final class Applying {
 
   /** Replaces the state with a received snapshot. */
   public void replaceState(SnapshotDescriptor snapshot) {
+    ports.restore(snapshot);
     restored(snapshot.index());
     isReceived = true;
-    ports.restore(snapshot);
   }
 
   /** Returns whether the state machine reports that it has restored a received snapshot. */
