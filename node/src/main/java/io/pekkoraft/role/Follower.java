@@ -287,6 +287,7 @@ public final class Follower extends Role {
     subsystems.held.forgetDone();
     subsystems.compaction.takeIfFull();
     subsystems.stalls.check();
+    subsystems.staleDisk.renewIfDue();
     NodeId leader = leader();
     if (leader != null) {
       subsystems.absences.follows(leader);

@@ -40,6 +40,7 @@ final class LeaderDuties {
     forgetExpiredRequests();
     parts.replication.trackLaggingFollowers();
     subsystems.compaction.takeIfFull();
+    subsystems.staleDisk.renewIfDue();
     parts.replication.sendDueHeartbeats();
     parts.transfer.beat();
     fetchStateFromLearners();

@@ -243,7 +243,10 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   public Role onAcknowledged(Acknowledged reminder) {
     StaleDiskCheck staleDisk = role.subsystems.staleDisk;
     staleDisk.onAcknowledged(from(), reminder);
-    return staleDisk.isOlder() ? stepDown(staleDisk.reason()) : role;
+    if (staleDisk.isOlder()) {
+      return stepDown(staleDisk.reason());
+    }
+    return role instanceof PreCandidate asker ? asker.promoteIfWon() : role;
   }
 
   /**

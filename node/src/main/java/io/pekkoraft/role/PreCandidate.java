@@ -115,16 +115,21 @@ public final class PreCandidate extends Role {
       return this;
     }
     granted.add(from);
+    subsystems.staleDisk.greetUnanswered(from);
     return promoteIfWon();
   }
 
   /**
    * Starts the election if a majority has granted the pre-vote. Leader stickiness is checked again
-   * first, because it also applies to a member's vote for itself.
+   * first, because it also applies to a member's vote for itself. A restarted member counts a
+   * pre-vote only when the voter has also answered the {@code StaleDiskCheck}.
    */
-  private Role promoteIfWon() {
+  Role promoteIfWon() {
     granted.removeIf(subsystems.duplicates::doubts);
-    boolean won = state().configuration().isMajority(granted::contains);
+    boolean won =
+        state()
+            .configuration()
+            .isMajority(id -> granted.contains(id) && !subsystems.staleDisk.awaits(id));
     if (!won || !permitsVoteFor(node.self(), node.monotonicNanos())) {
       return this;
     }
@@ -157,7 +162,7 @@ public final class PreCandidate extends Role {
 
   @Override
   String reason() {
-    if (granted.isEmpty()) {
+    if (!hasAsked) {
       return "this member has heard no leader, and cannot start an election because its disk"
           + " does not answer: check the disk";
     }
@@ -170,6 +175,7 @@ public final class PreCandidate extends Role {
     return "an election needs a majority of the voters, and so far "
         + granted
         + " would vote for this member"
+        + (VoteRule.permitsOwn(state()) ? "" : ", whose log lacks committed entries")
         + VoteTexts.refusals(refused, node.self(), true)
         + (silent.isEmpty() ? "" : "; check that " + silent + " can be reached (no answer yet)");
   }

@@ -52,13 +52,18 @@ public final class LossRule {
   }
 
   /**
-   * Returns the number that identifies the member's next start. The high bits count how often the
-   * member has started. The low bits come from the boot id, so that two copies of one disk get
+   * Returns the member's next start number. The high bits count how often the member has started or
+   * renewed its number. The low bits come from the boot id, so that two copies of one disk get
    * different numbers.
    */
   public static long nextStart(long before, long bootId) {
     return (((before >>> BOOT_ID_BITS) + 1) << BOOT_ID_BITS)
         | (bootId & ((1L << BOOT_ID_BITS) - 1));
+  }
+
+  /** Returns whether the run with this boot id has chosen the start number. */
+  public static boolean isOfRun(long start, long bootId) {
+    return ((start ^ bootId) & ((1L << BOOT_ID_BITS) - 1)) == 0;
   }
 
   /**

@@ -32,6 +32,7 @@ class ElectionTest {
 
   private static RoleUnderTest preCandidate() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
+    node.greeted();
     node.elapse(2_000);
     node.fire(Timeout.ELECTION);
     assertThat(node.kind()).isEqualTo(Role.PRE_CANDIDATE);
@@ -72,6 +73,7 @@ class ElectionTest {
     RoleUnderTest node =
         RoleUnderTest.recovered(
             new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", rival), 5, terms(1));
+    node.greeted();
     node.ports.hasManyElections = true;
     node.elapse(2_000);
     node.fire(Timeout.ELECTION);
@@ -94,6 +96,7 @@ class ElectionTest {
     RoleUnderTest node =
         RoleUnderTest.recovered(
             new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "0"), 5, terms(1));
+    node.greeted();
     node.ports.hasManyElections = true;
 
     for (int rivalsRound = 1; rivalsRound <= 2; rivalsRound++) {
@@ -186,7 +189,9 @@ class ElectionTest {
 
   @Test
   void asking_for_a_pre_vote_changes_nothing_durable() {
-    RoleUnderTest node = preCandidate();
+    RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
+    node.elapse(2_000);
+    node.fire(Timeout.ELECTION);
     assertThat(node.state().hardState())
         .isEqualTo(new HardState(5, null).holdingOffFor(RoleUnderTest.STICKY_NANOS));
     assertThat(node.ports.writes).isEmpty();
@@ -224,7 +229,8 @@ class ElectionTest {
   @Test
   void a_voter_is_counted_once() {
     RoleUnderTest node = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c", "d", "e");
-    RoleUnderTest.recovered(node, 5).elapse(2_000);
+    RoleUnderTest.recovered(node, 5).greeted();
+    node.elapse(2_000);
     node.fire(Timeout.ELECTION);
     for (int i = 0; i < 3; i++) {
       node.from(B, new PreVoteReply(6, round(node), VoteVerdict.GRANT));
@@ -261,7 +267,8 @@ class ElectionTest {
 
     node.persist();
     assertThat(node.runtime.durableHardState())
-        .isEqualTo(new HardState(6, A).holdingOffFor(RoleUnderTest.STICKY_NANOS));
+        .extracting(HardState::term, HardState::votedFor)
+        .containsExactly(6L, A);
     assertThat(node.kind()).isEqualTo(Role.LEADER);
   }
 

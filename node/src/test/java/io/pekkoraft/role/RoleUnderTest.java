@@ -134,6 +134,7 @@ public final class RoleUnderTest {
    * Lets the member time out and win the election. The write of the no-op entry is left pending.
    */
   public RoleUnderTest win() {
+    greeted();
     elapse(2_000);
     fire(Timeout.ELECTION);
     for (Envelope asked : sentOf(PreVoteRequest.class)) {

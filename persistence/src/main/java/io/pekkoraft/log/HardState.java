@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param needsReadmission true once this member has learned that it lost data that it had
  *     acknowledged. From then on it does not vote, acknowledge entries or become the leader
  * @param starts the latest known process start ({@link MemberStart}) of each member, including this
- *     one. Members that have never restarted are omitted
+ *     one. Members that have not taken a number yet are omitted
  */
 @StableApi
 public record HardState(
@@ -82,8 +82,8 @@ public record HardState(
   }
 
   /**
-   * Returns the {@link MemberStart#number} of the given member's latest known start, or 0 if it has
-   * never restarted.
+   * Returns the {@link MemberStart#number} of the given member's latest known start, or 0 if none
+   * is known.
    */
   public long startOf(NodeId member, long incarnation) {
     for (MemberStart start : starts) {

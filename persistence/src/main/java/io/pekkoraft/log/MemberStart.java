@@ -8,8 +8,8 @@ import io.pekkoraft.annotation.StableApi;
  * @param member the member's name
  * @param incarnation the identity of its data directory
  * @param number the number of this start, which is greater than that of any earlier start on the
- *     same disk. If a disk is copied, a start on the original and a start on the copy get different
- *     numbers
+ *     same disk. A running member also takes a greater number while its log grows. If a disk is
+ *     copied, a start on the original and a start on the copy get different numbers
  */
 @StableApi
 public record MemberStart(NodeId member, long incarnation, long number) {}

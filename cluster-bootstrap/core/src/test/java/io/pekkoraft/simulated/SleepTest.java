@@ -110,6 +110,7 @@ class SleepTest extends SleepFixture {
   @Test
   void a_sleeping_group_wakes_about_twice_a_minute_and_keeps_its_leader() {
     ApplicationCluster cluster = startAsleep();
+    cluster.elapse(Duration.ofSeconds(32)); // the first wake-up also renews the start numbers
     long term = leadership().term();
     long before = messages;
 

@@ -18,23 +18,29 @@ import java.util.Set;
  * contacts its peers, and each peer replies with its record of the member's earlier runs. A disk
  * that is behind such a record is stale.
  *
- * <p>Each start has a number, which is greater than that of the previous start. The member stores
- * the number once a peer's reply has shown no problem, and then the peers store it too. A disk is
- * also stale if a peer has stored a greater number than the disk has. So a stale disk is detected
- * even after all members have restarted.
+ * <p>Only a leader sees the acknowledgements, and it forgets them when it restarts. So each member
+ * also has a <em>start number</em>, which its peers store. The member takes a greater number at
+ * each start, once a peer's reply has shown no problem, and again every few seconds while its log
+ * grows. A disk is stale if a peer has stored a greater number of an earlier run than the disk has.
+ * A crash cannot cause that, because a number is announced only when it is durable.
+ *
+ * <p>A restarted member neither votes for a peer nor counts that peer's pre-vote before the peer
+ * has replied. So an old copy does not elect a leader together with a member that can recognize it.
  *
  * <p>A disk can also look stale because a duplicate process, which runs with the same member id,
  * has acknowledged data that this disk lacks. So a member with a stale disk waits for a while, and
  * handles only the messages that detect duplicates. If no duplicate is found, the member is
  * dismissed from the group.
  *
- * <p>The check has a gap: a peer that was unreachable during an earlier run has no record of that
- * run. Recording each start in the log would close that gap, but then every snapshot would have to
- * carry those records.
+ * <p>The check has a gap: a peer that has heard no number since the copy was made cannot recognize
+ * the copy.
  */
 public final class StaleDiskCheck {
   /** The number of election timeouts after which all members would know of a duplicate process. */
   private static final int PATIENCE_TIMEOUTS = 3;
+
+  /** The least number of election timeouts between two renewals of the start number. */
+  private static final int RENEWAL_TIMEOUTS = 10;
 
   private final NodeContext node;
   private final PeerBootIds bootIds;
@@ -50,6 +56,8 @@ public final class StaleDiskCheck {
   private long askedNanos;
   private boolean older;
   private long olderSinceNanos;
+  private long renewedNanos;
+  private long renewedIndex;
 
   StaleDiskCheck(NodeContext node, PeerBootIds bootIds, DuplicateProcesses duplicates) {
     this.node = node;
@@ -67,6 +75,8 @@ public final class StaleDiskCheck {
     recovered = new LogPosition(node.state().term(), node.state().log().lastIndex());
     recoveredStart = startOnDisk();
     start = LossRule.nextStart(recoveredStart, node.identity().bootId());
+    renewedNanos = node.monotonicNanos();
+    renewedIndex = recovered.index();
   }
 
   private long startOnDisk() {
@@ -90,11 +100,16 @@ public final class StaleDiskCheck {
    * @return true if a request was sent and the peer is a member of the current configuration
    */
   public boolean greetUnanswered(NodeId peer) {
-    boolean mustAsk = !fresh && !answered.contains(peer);
+    boolean mustAsk = awaits(peer);
     if (mustAsk) {
       node.send(peer, new PeerMessage.OtherLife(node.state().term()));
     }
     return mustAsk && node.state().configuration().has(peer, bootIds.incarnationOf(peer));
+  }
+
+  /** Returns whether this member has restarted, and lacks the peer's record of its earlier runs. */
+  public boolean awaits(NodeId peer) {
+    return !fresh && !answered.contains(peer) && !peer.equals(node.self());
   }
 
   /** Tells a restarted peer how much of the log its earlier runs have acknowledged. */
@@ -140,15 +155,17 @@ public final class StaleDiskCheck {
    * reply counts, because a later one may describe a duplicate of this process.
    */
   private void compare(NodeId from, Acknowledged known) {
+    boolean isFirst = answered.add(from);
     if (outlives) {
       claim(from, known.knownStart());
       return;
     }
-    if (!answered.add(from)) {
+    if (!isFirst) {
       return;
     }
     boolean newerStart =
-        LossRule.isLater(known.knownStart(), recoveredStart) && known.knownStart() != start;
+        LossRule.isLater(known.knownStart(), recoveredStart)
+            && !LossRule.isOfRun(known.knownStart(), node.identity().bootId());
     if (newerStart || LossRule.isOlder(recovered, known.promised())) {
       if (!older) {
         older = true;
@@ -156,9 +173,9 @@ public final class StaleDiskCheck {
       }
     } else if (!begun && !fresh) {
       begun = true;
-      node.record(
-          new RaftEvent.StartKnown(
-              new MemberStart(node.self(), node.identity().incarnation(), start)));
+      take(start);
+    } else if (announced && known.knownStart() < startOnDisk()) {
+      remind(from);
     }
   }
 
@@ -173,9 +190,10 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Handles the leader's request for the start number. A member has no start number in its first
-   * run. In that run, the leader asks for one only if another process has used the member's id. The
-   * member then chooses a number, because its acknowledgements would otherwise never count again.
+   * Handles the leader's request for the start number. A member begins its first run without a
+   * number. In that run, the leader asks for one only if another process has used the member's id.
+   * The member then chooses a number, because its acknowledgements would otherwise never count
+   * again.
    */
   public void askedByLeader(NodeId leader) {
     long now = node.monotonicNanos();
@@ -188,14 +206,38 @@ public final class StaleDiskCheck {
 
   private void claim(NodeId from, long known) {
     if (known > startOnDisk() || startOnDisk() == 0) {
-      start = LossRule.nextStart(known, node.identity().bootId());
-      announced = false;
-      node.record(
-          new RaftEvent.StartKnown(
-              new MemberStart(node.self(), node.identity().incarnation(), start)));
+      // A renewal with a greater number may be on its way to the disk.
+      take(Math.max(start, LossRule.nextStart(known, node.identity().bootId())));
     } else if (known
         < startOnDisk()) { // an equal number gets no reply, or the exchange might never end
       remind(from);
+    }
+  }
+
+  private void take(long number) {
+    start = number;
+    announced = false;
+    node.record(
+        new RaftEvent.StartKnown(
+            new MemberStart(node.self(), node.identity().incarnation(), number)));
+  }
+
+  /**
+   * Takes a greater start number if the log has grown, which lets every peer recognize the copies
+   * that were made before. Called after each write, and periodically for the last writes before a
+   * group becomes idle.
+   */
+  public void renewIfDue() {
+    long last = node.state().log().lastIndex();
+    if (last == renewedIndex || !(fresh || begun) || older || duplicates.isShared()) {
+      return;
+    }
+    long now = node.monotonicNanos();
+    if (now - renewedNanos >= RENEWAL_TIMEOUTS * node.settings().electionTimeoutNanos()
+        && !node.state().configuration().others(node.self()).isEmpty()) {
+      renewedNanos = now;
+      renewedIndex = last;
+      take(LossRule.nextStart(start, node.identity().bootId()));
     }
   }
 
@@ -203,7 +245,20 @@ public final class StaleDiskCheck {
   public void persisted() {
     if (!announced && start != 0 && startOnDisk() == start) {
       announced = true;
-      node.state().configuration().others(node.self()).forEach(this::remind);
+      node.state().configuration().others(node.self()).forEach(this::announceTo);
+    }
+    renewIfDue();
+  }
+
+  /**
+   * An announcement must name the peer's boot id, which two followers may never have told each
+   * other. This member then asks first, and {@link #compare} announces the number after the reply.
+   */
+  private void announceTo(NodeId peer) {
+    if (PeerCheck.namesBootId(node.headerTo(peer, node.bootIdOf(peer)))) {
+      remind(peer);
+    } else {
+      node.send(peer, new PeerMessage.OtherLife(node.state().term()));
     }
   }
 

@@ -33,7 +33,7 @@ final class DismissalChecks {
   private static final class Start {
     final LogPosition recovered;
     final long before;
-    final long number;
+    final long bootId;
     final SimulatedMember process;
     final long sinceNanos;
     long spokeNanos;
@@ -45,7 +45,7 @@ final class DismissalChecks {
       this.spokeNanos = nowNanos;
       this.recovered = recovered;
       this.before = before;
-      this.number = LossRule.nextStart(before, bootId);
+      this.bootId = bootId;
     }
   }
 
@@ -98,7 +98,9 @@ final class DismissalChecks {
     boolean anotherIsKnown =
         simulation.nodes().stream()
             .mapToLong(other -> knownStart(other, node))
-            .anyMatch(known -> known != own.number && LossRule.isLater(known, own.before));
+            .anyMatch(
+                known ->
+                    !LossRule.isOfRun(known, own.bootId) && LossRule.isLater(known, own.before));
     boolean anotherStays =
         starts(node).values().stream()
             .anyMatch(
