@@ -6,15 +6,17 @@ import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.server.http.security.HttpProtection;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the settings that protect HTTP, and refuses a configuration that was meant to protect the
- * node but would leave it open.
+ * Reads the settings that protect HTTP, and refuses a configuration that would leave the node open
+ * by mistake.
  */
 final class ProtectionSettings {
   private static final String HTTP = "pekko-raft.node.http";
@@ -22,7 +24,8 @@ final class ProtectionSettings {
   private static final String CERTIFICATE = "tls.certificate";
   private static final String KEY = "tls.key";
   private static final String AUTHORITIES = "tls.client-authorities";
-  private static final String PROTECT_READS = "protect-reads";
+  private static final String TRUST_NETWORK = "pekko-raft.trust-network";
+  private static final Pattern HOST_NAME = Pattern.compile("[\\w.-]+");
   private static final List<String> FILES = List.of(TOKEN_FILE, CERTIFICATE, KEY, AUTHORITIES);
 
   private ProtectionSettings() {}
@@ -35,17 +38,48 @@ final class ProtectionSettings {
   static HttpProtection read(Config all, String ownHost) {
     Config http = all.getConfig(HTTP);
     try {
-      HttpProtection protection =
-          HttpProtection.of(
-                  file(http, TOKEN_FILE),
-                  file(http, CERTIFICATE),
-                  file(http, KEY),
-                  file(http, AUTHORITIES))
-              .withKnownNames(
-                  List.of(ownHost, http.getString("host")), http.getStringList("allowed-origins"));
-      return http.getBoolean(PROTECT_READS) ? protection.withProtectedReads() : protection;
+      return HttpProtection.of(
+              file(http, TOKEN_FILE),
+              file(http, CERTIFICATE),
+              file(http, KEY),
+              file(http, AUTHORITIES))
+          .withKnownNames(hosts(http, ownHost), http.getStringList("allowed-origins"));
     } catch (IllegalArgumentException unfit) {
       throw OperatorException.configuration(HTTP + ": " + unfit.getMessage() + ".");
+    }
+  }
+
+  private static List<String> hosts(Config http, String ownHost) {
+    List<String> allowed = http.getStringList("allowed-hosts");
+    for (String host : allowed) {
+      if (!HOST_NAME.matcher(host).matches()) {
+        throw new IllegalArgumentException(
+            ("allowed-hosts has '%s'; a host must look like raft.shop.example, without a scheme, a"
+                    + " port or a wildcard")
+                .formatted(host));
+      }
+    }
+    return Stream.concat(Stream.of(ownHost, http.getString("host")), allowed.stream()).toList();
+  }
+
+  /**
+   * Rejects HTTP without credentials at an address that other machines can reach, unless the
+   * operator trusts the network. Blocks, to look up the host.
+   */
+  static void refuseOpen(ServerConfiguration configuration) {
+    ServerConfiguration.Http http = configuration.http();
+    if (http.protection().hasCredentials() || configuration.all().getBoolean(TRUST_NETWORK)) {
+      return;
+    }
+    InetSocketAddress address = http.address();
+    // PortCheck reports an unknown host.
+    if (!address.isUnresolved() && !address.getAddress().isLoopbackAddress()) {
+      throw OperatorException.configuration(
+          ("%1$s.host is %2$s, so every machine that reaches it could read and delete all data. Put"
+               + " the same random token into a file on all nodes, for example with `openssl rand"
+               + " -hex 32`, and name that file in %1$s.%3$s or PEKKO_RAFT_HTTP_TOKEN_FILE. If the"
+               + " network is protected otherwise, set %4$s = on (docs/operations/secure.md).")
+              .formatted(HTTP, http.host(), TOKEN_FILE, TRUST_NETWORK));
     }
   }
 
@@ -90,7 +124,7 @@ final class ProtectionSettings {
    * set in the right block.
    */
   static void refuseMisplaced(Config all) {
-    for (String key : Stream.concat(FILES.stream(), Stream.of(PROTECT_READS)).toList()) {
+    for (String key : FILES) {
       String path = HTTP + "." + key;
       if (all.getValue(path).origin().resource() == null && !all.getString(path).isEmpty()) {
         continue; // the user has set it in the right block

@@ -23,12 +23,14 @@ import io.pekkoraft.server.http.HttpServer;
 import io.pekkoraft.server.http.limits.HeapShares;
 import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.request.ServedNode;
+import io.pekkoraft.server.http.security.AdminToken;
 import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.server.kv.KeyValueStore;
 import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.transport.Transport;
 import io.pekkoraft.transport.tls.CertificateExpiry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +65,7 @@ final class RunningNode implements ServedNode {
   private final PrometheusMeterRegistry metrics;
   private final StatusPage page;
   private final NodeLimits limits;
+  private final HttpProtection protection;
 
   private RunningNode(
       ServerConfiguration configuration,
@@ -78,6 +81,29 @@ final class RunningNode implements ServedNode {
     this.member = member;
     this.metrics = metrics;
     this.page = NodeReports.install(system, configuration, state, limits, metrics);
+    this.protection = withAdminToken(configuration);
+  }
+
+  /**
+   * Returns the configured access rules, with a token of the node's own if they have no
+   * credentials. The member has opened and locked the data directory by now. A node that cannot
+   * write the token still serves its data, for example on a full disk.
+   */
+  private static HttpProtection withAdminToken(ServerConfiguration configuration) {
+    HttpProtection configured = configuration.http().protection();
+    if (configured.hasCredentials()) {
+      return configured;
+    }
+    try {
+      return configured.withAdminToken(
+          AdminToken.write(configuration.dataDirectory(), configuration.http().address()));
+    } catch (IOException failed) {
+      LOG.warn(
+          "the token for administrators cannot be written ({}), so the node refuses administration"
+              + " over HTTP until its next start; raft with --member still works",
+          failed.toString());
+      return configured;
+    }
   }
 
   /**
@@ -89,6 +115,7 @@ final class RunningNode implements ServedNode {
    */
   static RunningNode start(
       ServerConfiguration configuration, Consumer<OperatorException> onFailure) {
+    ProtectionSettings.refuseOpen(configuration);
     PortCheck.require(
         "node", "pekko-raft.node.members", configuration.bindHost(), configuration.self().port());
     PortCheck.require(
@@ -184,14 +211,12 @@ final class RunningNode implements ServedNode {
             http.requestTimeout(),
             http.changeMembers());
     int httpPort;
-    boolean isLoopback;
     try {
       ServerBinding binding =
-          HttpServer.bind(system, api, http.protection(), http.host(), http.port())
+          HttpServer.bind(system, api, protection, http.host(), http.port())
               .toCompletableFuture()
               .get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       httpPort = binding.localAddress().getPort();
-      isLoopback = binding.localAddress().getAddress().isLoopbackAddress();
     } catch (ExecutionException | TimeoutException failed) {
       throw OperatorException.configuration(
           "the HTTP server cannot listen at "
@@ -210,17 +235,13 @@ final class RunningNode implements ServedNode {
         ProcessHandle.current().pid(),
         configuration.node().cluster(),
         configuration.group(),
-        http.protection().scheme(),
+        protection.scheme(),
         http.host(),
         httpPort,
         configuration.self().host(),
         configuration.self().port(),
         configuration.dataDirectory());
-    if (http.protection().hasCredentials() || isLoopback) {
-      LOG.info("HTTP: {}", http.protection().describe());
-    } else {
-      LOG.warn("HTTP: {}", http.protection().describe());
-    }
+    LOG.info("HTTP: {}", protection.describe());
   }
 
   /**
@@ -277,7 +298,7 @@ final class RunningNode implements ServedNode {
 
   @Override
   public HttpProtection protection() {
-    return configuration.http().protection();
+    return protection;
   }
 
   @Override

@@ -32,7 +32,6 @@ import picocli.CommandLine.ParameterException;
       "  PEKKO_RAFT_HTTP_CHANGE_MEMBERS=true   allow changes of the members over HTTP",
       "  PEKKO_RAFT_HTTP_TOKEN_FILE, PEKKO_RAFT_HTTP_CERTIFICATE, PEKKO_RAFT_HTTP_KEY,",
       "  PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES    the files that protect HTTP",
-      "  PEKKO_RAFT_HTTP_PROTECT_READS=true    reads need the token or a certificate too",
       "  PEKKO_RAFT_LOG_LEVEL                  INFO, or DEBUG to log each message",
       "",
       "Exit codes: 0 stopped on request, 2 invalid configuration, 3 the node cannot safely take"

@@ -6,6 +6,7 @@ import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.limits.KeySettings;
 import io.pekkoraft.server.http.security.HttpProtection;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -45,11 +46,18 @@ record ServerConfiguration(
    *
    * @param port 0 for any free port
    * @param changeMembers whether administrators may change the members over HTTP
+   * @param protection the configured rules, without the token that a running node may add
    */
   record Http(
       String host,
       int port,
       Duration requestTimeout,
       boolean changeMembers,
-      HttpProtection protection) {}
+      HttpProtection protection) {
+
+    /** Returns the address at which the node listens. Blocks, to look up the host. */
+    InetSocketAddress address() {
+      return new InetSocketAddress(host, port);
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.cluster.OperatorException;
@@ -29,18 +30,44 @@ class ProtectionSettingsTest {
   @TempDir Path directory;
 
   private String load(String text, Map<String, String> environment) throws IOException {
+    return configuration(text, environment).http().protection().describe();
+  }
+
+  private ServerConfiguration configuration(String text, Map<String, String> environment)
+      throws IOException {
     Path token = Files.writeString(directory.resolve("token"), "sesame");
     Path file = directory.resolve("node.conf");
     Files.writeString(file, NODE + text.replace("TOKEN", "\"" + token + "\""));
-    return ConfigurationLoader.load(file, environment).http().protection().describe();
+    return ConfigurationLoader.load(file, environment);
   }
 
   @Test
   void the_log_message_describes_the_access_rules() throws IOException {
     assertThat(load("", Map.of())).startsWith("reads and writes are open");
-    assertThat(load(TOKEN, Map.of())).startsWith("reads are open; writes need the token");
-    assertThat(load(TOKEN, Map.of("PEKKO_RAFT_HTTP_PROTECT_READS", "true")))
-        .startsWith("reads and writes need the token");
+    assertThat(load(TOKEN, Map.of())).startsWith("reads, writes and administration need the token");
+  }
+
+  /** Checks the address of a configuration, without listening at it. */
+  private void check(String host, String text) throws IOException {
+    Map<String, String> variables = Map.of("PEKKO_RAFT_HTTP_HOST", host);
+    ProtectionSettings.refuseOpen(configuration(text, variables));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.1", "[fd00::1]"})
+  void an_address_that_others_can_reach_needs_credentials_or_a_trusted_network(String host)
+      throws IOException {
+    assertThatThrownBy(() -> check(host, ""))
+        .isInstanceOf(OperatorException.class)
+        .hasMessageContainingAll(host, "http.token-file", "pekko-raft.trust-network = on");
+    check(host, TOKEN);
+    check(host, "pekko-raft.trust-network = on");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"127.0.0.1", "127.0.0.2", "localhost", "::1", "[::1]"})
+  void a_loopback_address_needs_no_credentials(String host) {
+    assertThatCode(() -> check(host, "")).doesNotThrowAnyException();
   }
 
   @ParameterizedTest
@@ -62,8 +89,7 @@ class ProtectionSettingsTest {
         "pekko.http.token-file = TOKEN",
         "pekko.http.server.token-file = TOKEN",
         "pekko_raft.node.http.token-file = TOKEN",
-        "tls { client-authorities = TOKEN }",
-        "http.protect-reads = on"
+        "tls { client-authorities = TOKEN }"
       })
   void a_security_setting_in_the_wrong_block_is_refused(String text) {
     assertThatThrownBy(() -> load(text, Map.of()))
@@ -84,13 +110,13 @@ class ProtectionSettingsTest {
   void unrelated_settings_and_substitutions_are_accepted() throws IOException {
     assertThat(load("vault.token-file = TOKEN", Map.of())).startsWith("reads and writes are open");
     assertThat(load("token-file = TOKEN\n" + TOKEN.replace("TOKEN", "${token-file}"), Map.of()))
-        .contains("writes need the token");
+        .contains("need the token");
   }
 
   @Test
-  void protect_reads_without_a_token_file_is_refused_and_so_is_a_wildcard_origin() {
-    assertThatThrownBy(() -> load("pekko-raft.node.http.protect-reads = on", Map.of()))
-        .hasMessageContaining("protect-reads needs token-file");
+  void a_wildcard_is_refused_as_a_host_and_as_an_origin() {
+    assertThatThrownBy(() -> load("pekko-raft.node.http.allowed-hosts = [\"*\"]", Map.of()))
+        .hasMessageContaining("without a scheme, a port or a wildcard");
     assertThatThrownBy(() -> load("pekko-raft.node.http.allowed-origins = [\"*\"]", Map.of()))
         .hasMessageContaining("without a path or a wildcard");
   }

@@ -86,7 +86,7 @@ class ManualIT {
   }
 
   @Test
-  void the_documented_secure_setup_requires_a_token_or_a_certificate_for_writes() throws Exception {
+  void the_documented_secure_setup_requires_a_token_or_a_certificate() throws Exception {
     Page secure = Page.of("docs/operations/secure.md");
     Page node = Page.of("docs/node.md");
     try (Manual manual = new Manual(secure.name(), directory)) {
@@ -117,7 +117,8 @@ class ManualIT {
       assertThat(manual.type(put + " -H \"Authorization: Bearer $(cat raft-token)\""))
           .isEqualTo("204");
       assertThat(manual.type(put + " --cert node.crt --key node.key")).isEqualTo("204");
-      assertThat(manual.type(curl)).isEqualTo("value200");
+      assertThat(manual.type(curl)).endsWith("401");
+      assertThat(manual.type(curl + " --cert node.crt --key node.key")).isEqualTo("value200");
       assertThat(
               manual.type(
                   passwords + "bin/raft members --config FILE --member 127.0.0.1:" + manual.port()))

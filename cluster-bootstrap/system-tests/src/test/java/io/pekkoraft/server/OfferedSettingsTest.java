@@ -91,6 +91,10 @@ class OfferedSettingsTest {
     return changed;
   }
 
+  private static boolean isRemoved(String path) {
+    return DELIBERATE.hasPathOrNull(path) && DELIBERATE.getIsNull(path);
+  }
+
   private static Object valueOf(String path, Config config) {
     return config.hasPath(path) ? config.getAnyRef(path) : "no key";
   }
@@ -100,9 +104,8 @@ class OfferedSettingsTest {
   void each_environment_variable_still_sets_its_configuration_key(Release release) {
     Config variables = read(release).getConfig("variables");
     Map<String, String> environment = new HashMap<>();
-    variables
-        .root()
-        .keySet()
+    variables.root().keySet().stream()
+        .filter(name -> !isRemoved(variables.getString(name + ".key")))
         .forEach(name -> environment.put(name, variables.getString(name + ".given")));
     Config read = Environment.read(environment); // The full loader would open files.
     for (String name : environment.keySet()) {

@@ -16,6 +16,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +57,16 @@ public final class HttpAccess {
 
   public HttpAccess(Map<String, String> variables) {
     this.variables = variables;
+  }
+
+  /** Returns a copy that presents the token in this file, unless a variable names another file. */
+  public HttpAccess withDefaultToken(Path tokenFile) {
+    if (file(TOKEN_FILE) != null) {
+      return this;
+    }
+    Map<String, String> more = new HashMap<>(variables);
+    more.put(TOKEN_FILE, tokenFile.toString());
+    return new HttpAccess(more);
   }
 
   /** Returns a client for the node at {@code host:port}. The address may start with a scheme. */

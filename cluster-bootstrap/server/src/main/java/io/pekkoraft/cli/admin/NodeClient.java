@@ -2,9 +2,12 @@ package io.pekkoraft.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.server.http.security.AdminToken;
 import io.pekkoraft.server.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -122,8 +125,35 @@ public final class NodeClient {
     return answer;
   }
 
-  /** Like {@link #send}, but returns an error response instead of throwing. */
+  /**
+   * Like {@link #send}, but returns an error response instead of throwing. If the node asks for its
+   * {@link AdminToken}, and this process can read that, the request is sent again with it.
+   */
   Download exchange(HttpRequest request) {
+    Download answer = exchangeOnce(request);
+    Optional<String> token = adminToken(answer);
+    if (token.isEmpty()) {
+      return answer;
+    }
+    answer.close();
+    return exchangeOnce(
+        HttpRequest.newBuilder(request, (name, value) -> true)
+            .setHeader("Authorization", "Bearer " + token.get())
+            .build());
+  }
+
+  private Optional<String> adminToken(Download answer) {
+    String file = answer.header(AdminToken.HEADER);
+    if (answer.status() != HttpURLConnection.HTTP_UNAUTHORIZED || file.isEmpty()) {
+      return Optional.empty();
+    }
+    URI uri = URI.create(url());
+    int usualPort = scheme.equals("https") ? 443 : 80;
+    return AdminToken.find(
+        file, new InetSocketAddress(uri.getHost(), uri.getPort() < 0 ? usualPort : uri.getPort()));
+  }
+
+  private Download exchangeOnce(HttpRequest request) {
     try {
       return new Download(
           client.send(request, BodyHandlers.ofPublisher()), request.timeout().orElse(TIMEOUT));

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +34,7 @@ public final class ClusterFile {
   public static final String NAME = "cluster.conf";
   private static final String MEMBERS = "pekko-raft.node.members";
   private static final String CERTIFICATE = "pekko-raft.node.http.tls.certificate";
+  private static final String TOKEN_FILE = "pekko-raft.node.http.token-file";
   static final String HOST = "127.0.0.1";
   private static final Pattern LIST =
       Pattern.compile("(?m)^  members = \\[\n(?:    \\{.*\n)*  ]\n");
@@ -177,29 +180,47 @@ public final class ClusterFile {
 
   /**
    * Returns a client for each node. The clients use HTTPS if the file or the environment configures
-   * a server certificate.
+   * a server certificate. They present the token that the file names, if this user can read it.
    */
   public static Map<String, NodeClient> read(Path file, HttpAccess access) throws IOException {
     List<Entry> entries = entries(file);
-    boolean secure = access.file("PEKKO_RAFT_HTTP_CERTIFICATE") != null || namesCertificate(file);
+    Config settings = settings(file);
+    boolean secure =
+        access.file("PEKKO_RAFT_HTTP_CERTIFICATE") != null || namesCertificate(settings);
+    HttpAccess withToken = tokenFile(settings).map(access::withDefaultToken).orElse(access);
     Map<String, NodeClient> nodes = new LinkedHashMap<>();
     for (Entry entry : entries) {
       String address = entry.host() + ":" + entry.httpPort();
-      nodes.put(entry.id(), access.node((secure ? "https://" : "") + address));
+      nodes.put(entry.id(), withToken.node((secure ? "https://" : "") + address));
     }
     return nodes;
   }
 
-  private static boolean namesCertificate(Path file) throws IOException {
+  private static Config settings(Path file) throws IOException {
     try {
-      Config config =
-          ConfigFactory.parseFile(file.toFile())
-              .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-      return config.hasPath(CERTIFICATE) && !config.getString(CERTIFICATE).isEmpty();
+      return ConfigFactory.parseFile(file.toFile())
+          .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    } catch (ConfigException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
+    }
+  }
+
+  private static boolean namesCertificate(Config settings) throws IOException {
+    try {
+      return settings.hasPath(CERTIFICATE) && !settings.getString(CERTIFICATE).isEmpty();
     } catch (ConfigException.NotResolved ofEachNode) {
       return true;
     } catch (ConfigException malformed) {
       throw new IOException(malformed.getMessage(), malformed);
+    }
+  }
+
+  private static Optional<Path> tokenFile(Config settings) {
+    try {
+      return Optional.of(Path.of(settings.getString(TOKEN_FILE)))
+          .filter(file -> Files.isRegularFile(file) && Files.isReadable(file));
+    } catch (ConfigException | InvalidPathException noneForAllNodes) {
+      return Optional.empty();
     }
   }
 

@@ -16,10 +16,8 @@ import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.http.scaladsl.Http;
 import org.apache.pekko.stream.KillSwitches;
@@ -128,15 +126,11 @@ final class Listener {
       return;
     }
     UnparsedInput unparsed = new UnparsedInput(limits, close);
-    RemoteAddress sender = RemoteAddress.create(socket.remoteAddress());
     Flow<HttpRequest, HttpResponse, ?> answers =
         Flow.of(HttpRequest.class)
             .map(
                 request ->
-                    unparsed
-                        .parsed(request)
-                        .addAttribute(AttributeKeys.remoteAddress, sender)
-                        .addAttribute(RequestMemory.DROP_CONNECTION, close))
+                    unparsed.parsed(request).addAttribute(RequestMemory.DROP_CONNECTION, close))
             .via(noMoreRequests.flow())
             .mapAsync(1, request -> connections.answer(slot, request));
     Flow<SslTlsInbound, SslTlsOutbound, ?> http = Flow.fromGraph(unparsed).via(layer.join(answers));

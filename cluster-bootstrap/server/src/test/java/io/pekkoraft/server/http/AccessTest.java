@@ -9,7 +9,6 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.security.HttpProtection;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -80,24 +79,15 @@ class AccessTest {
           "-d '{\"id\":\"d\"}' /members",
           "-X DELETE /members/d");
 
-  private void assertStatus(
-      HttpProtection protection, String flags, List<String> requests, int status) {
-    assertStatus(InetAddress.getLoopbackAddress(), protection, flags, requests, status);
-  }
-
   /**
    * @param status the expected HTTP status, where 200 stands for any success
    */
   private void assertStatus(
-      InetAddress from,
-      HttpProtection protection,
-      String flags,
-      List<String> requests,
-      int status) {
+      HttpProtection protection, String flags, List<String> requests, int status) {
     begin();
     node.stopped = new StoppedApplying(17, 1, "no code", "skip it");
     for (String request : requests) {
-      HttpResponse answer = curl.ask("curl " + flags + " " + request, from, protection).join();
+      HttpResponse answer = curl.ask("curl " + flags + " " + request, protection).join();
       assertThat(answer.status().isSuccess() ? 200 : answer.status().intValue())
           .as("%s %s", flags, request)
           .isEqualTo(status);
@@ -109,46 +99,74 @@ class AccessTest {
         Files.writeString(directory.resolve("token"), "sesame\n"), null, null, null);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"localhost:8081", "127.0.0.1:8081", "[::1]:8081", "LOCALHOST", "node-a:80"})
-  void without_a_token_local_users_may_administer(String host) {
-    HttpProtection open = HttpProtection.none().withKnownNames(List.of("node-a"), List.of());
-    assertStatus(open, "-H 'Host: " + host + "'", ADMINISTRATION, 200);
+  private HttpProtection open() {
+    return node.protection().withKnownNames(List.of("Node-a", "raft.example."), List.of());
   }
 
-  @Test
-  void without_a_token_other_machines_read_and_write_but_do_not_administer() throws IOException {
-    InetAddress other = InetAddress.getByAddress(new byte[] {10, 0, 0, 9});
-    assertStatus(other, HttpProtection.none(), "", ADMINISTRATION, 403);
-    assertStatus(other, HttpProtection.none(), "", WRITES, 200);
-    assertStatus(other, HttpProtection.none(), "", READS, 200);
+  private void assertProbesAreOpen(HttpProtection protection, String flags) {
+    for (String probe : List.of("/ready", "/alive", "/health")) {
+      assertThat(curl.ask("curl " + flags + " " + probe, protection).join().status().intValue())
+          .as(probe)
+          .isIn(200, 503);
+    }
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "-H 'X-Forwarded-For: 127.0.0.1'",
-        "-H 'x-forwarded-proto: https'",
-        "-H 'Forwarded: for=10.0.0.9'",
-        "-H 'X-Real-IP: 10.0.0.9'",
-        "-H 'Via: 1.1 proxy'",
-        "-H 'Host: shop.example'",
-        "-H 'Host: 127.0.0.1.example'",
-        "--http1.0"
+        "localhost:8081",
+        "LOCALHOST.",
+        "127.0.0.1:8081",
+        "192.0.2.1",
+        "[::1]:8081",
+        "[fd00::1]",
+        "node-a:80",
+        "raft.example"
       })
-  void requests_through_a_local_proxy_may_write_but_not_administer(String flags) {
-    assertStatus(HttpProtection.none(), flags, ADMINISTRATION, 403);
-    assertStatus(HttpProtection.none(), flags, WRITES, 200);
+  void without_credentials_the_node_s_own_names_give_reads_and_writes_but_no_administration(
+      String host) {
+    String flags = "-H 'Host: " + host + "'";
+    assertStatus(open(), flags, READS, 200);
+    assertStatus(open(), flags, WRITES, 200);
+    assertStatus(open(), flags, ADMINISTRATION, 401);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"shop.example:8081", "127.0.0.1.example", "localhost.example", "x.raft.example"})
+  void without_credentials_another_name_reaches_only_the_probes(String host) {
+    String flags = "-H 'Host: " + host + "'";
+    assertStatus(open(), flags, READS, 403);
+    assertStatus(open(), flags, List.of("/", "/kv/k"), 403);
+    assertStatus(open(), flags, WRITES, 403);
+    assertStatus(open(), flags, ADMINISTRATION, 403);
+    assertProbesAreOpen(open(), flags);
   }
 
   @Test
-  void a_token_is_needed_at_the_loopback_address_too(@TempDir Path directory) throws IOException {
+  void without_credentials_only_the_token_of_the_data_directory_administers() {
+    assertStatus(open(), Curl.ADMIN + " -H 'Host: proxy.example'", ADMINISTRATION, 200);
+    assertStatus(open(), TOKEN, ADMINISTRATION, 401);
+    assertStatus(open(), basic("anybody:" + OneNode.ADMIN_TOKEN), ADMINISTRATION, 401);
+  }
+
+  @Test
+  void a_node_that_could_not_write_its_token_has_no_administrator() {
+    assertStatus(HttpProtection.none(), "", ADMINISTRATION, 403);
+    assertStatus(HttpProtection.none(), "-H 'Authorization: Bearer '", ADMINISTRATION, 403);
+  }
+
+  @Test
+  void with_a_token_every_request_but_the_probes_needs_it(@TempDir Path directory)
+      throws IOException {
     HttpProtection protection = withToken(directory);
     assertStatus(protection, "", ADMINISTRATION, 401);
     assertStatus(protection, "", WRITES, 401);
-    assertStatus(protection, "", READS, 200);
-    assertStatus(protection, TOKEN + "-H 'X-Forwarded-For: 10.0.0.9'", ADMINISTRATION, 200);
+    assertStatus(protection, "", READS, 401);
+    assertStatus(protection, "", List.of("/", "/kv/k", "/kv-local/../ready"), 401);
+    assertProbesAreOpen(protection, "");
+    assertStatus(protection, TOKEN + "-H 'Host: proxy.example'", READS, 200);
+    assertStatus(protection, TOKEN + "-H 'Host: proxy.example'", ADMINISTRATION, 200);
     assertStatus(protection, TOKEN + "-H 'Origin: https://shop.example'", WRITES, 200);
   }
 
@@ -157,12 +175,13 @@ class AccessTest {
       strings = {
         "-H 'Origin: https://other.example'",
         "-H 'Origin: null'",
+        "-H 'Origin: http://192.0.2.1:8081' -H 'Host: 127.0.0.1:8081'",
         "-H 'Origin: http://127.0.0.1:3000' -H 'Host: 127.0.0.1:8081'",
         "-H 'Origin: http://other.example:8081' -H 'Host: other.example:8081'"
       })
   void a_cross_origin_page_may_neither_write_nor_administer(String flags) {
-    assertStatus(HttpProtection.none(), flags, ADMINISTRATION, 403);
-    assertStatus(HttpProtection.none(), flags, WRITES, 403);
+    assertStatus(open(), flags, ADMINISTRATION, 403);
+    assertStatus(open(), flags, WRITES, 403);
     assertThat(node.index).isZero();
   }
 
@@ -175,24 +194,10 @@ class AccessTest {
   }
 
   @Test
-  void protected_reads_need_the_token_but_health_probes_do_not(@TempDir Path directory)
-      throws IOException {
-    HttpProtection protection = withToken(directory).withProtectedReads();
-    assertStatus(protection, "", READS, 401);
-    assertStatus(protection, "", List.of("/", "/kv/k", "/kv-local/../ready"), 401);
-    assertStatus(protection, TOKEN, READS, 200);
-    for (String probe : List.of("/ready", "/alive")) {
-      HttpResponse answer =
-          curl.ask("curl " + probe, InetAddress.getLoopbackAddress(), protection).join();
-      assertThat(answer.status()).isEqualTo(curl.ask("curl " + probe).join().status());
-    }
-  }
-
-  @Test
   void a_browser_may_send_the_token_as_a_password_for_reads_only(@TempDir Path directory)
       throws IOException {
-    HttpProtection protection = withToken(directory).withProtectedReads();
-    assertStatus(protection, basic("anybody:sesame"), READS, 200);
+    HttpProtection protection = withToken(directory);
+    assertStatus(protection, basic("anybody:sesame") + " -H 'Host: proxy.example'", READS, 200);
     assertStatus(protection, basic("sesame:wrong"), READS, 401);
     assertStatus(protection, basic("anybody:sesame"), WRITES, 401);
     assertStatus(protection, basic("anybody:sesame"), ADMINISTRATION, 401);

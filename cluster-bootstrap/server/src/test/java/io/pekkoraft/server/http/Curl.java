@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.http.security.HttpProtection;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,32 +11,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
-import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
 
-/**
- * Runs curl command lines directly against {@link HttpApi}, without a socket. By default the
- * requests appear to come from the loopback address.
- */
+/** Runs curl command lines directly against {@link HttpApi}, without a socket. */
 final class Curl {
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
+
+  /** The option with which a command line administers {@link OneNode}. */
+  static final String ADMIN = "-H '" + OneNode.ADMINISTRATOR + "'";
 
   private final ServedNode node;
   private final HttpApi api;
   private final Materializer materializer;
+  private String options = "";
 
   Curl(ServedNode node, Materializer materializer) {
     this.node = node;
     this.api = new HttpApi(node, materializer, 1000, Duration.ofSeconds(30), true);
     this.materializer = materializer;
+  }
+
+  /** Makes all later requests present the node's token for administrators. */
+  Curl asAdministrator() {
+    options = ADMIN + " ";
+    return this;
   }
 
   /**
@@ -57,20 +60,17 @@ final class Curl {
   }
 
   CompletableFuture<HttpResponse> ask(String line) {
-    return ask(line, InetAddress.getLoopbackAddress(), node.protection());
+    return ask(line, node.protection());
   }
 
-  CompletableFuture<HttpResponse> ask(String line, InetAddress from, HttpProtection protection) {
+  CompletableFuture<HttpResponse> ask(String line, HttpProtection protection) {
     List<String> words = new ArrayList<>();
-    Matcher matcher = WORD.matcher(line);
+    Matcher matcher = WORD.matcher(options + line);
     while (matcher.find()) {
       words.add(matcher.group(1) == null ? matcher.group(2) : matcher.group(1));
     }
     String target = words.get(words.size() - 1).replaceFirst("http://127.0.0.1:808[123]", "");
-    HttpRequest request =
-        HttpRequest.create(target)
-            .addHeader(RawRequestURI.create(target))
-            .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(from));
+    HttpRequest request = HttpRequest.create(target).addHeader(RawRequestURI.create(target));
     int method = words.indexOf("-X");
     int body = Math.max(words.indexOf("-d"), words.indexOf("--data-binary"));
     for (int i = 1; i < words.size(); i++) {
@@ -78,9 +78,6 @@ final class Curl {
         String[] named = words.get(i).split(": ", 2);
         request = request.addHeader(RawHeader.create(named[0], named[1]));
       }
-    }
-    if (words.contains("--http1.0")) {
-      request = request.withProtocol(HttpProtocols.HTTP_1_0);
     }
     if (body > 0) {
       request = request.withMethod(HttpMethods.POST).withEntity(words.get(body + 1));

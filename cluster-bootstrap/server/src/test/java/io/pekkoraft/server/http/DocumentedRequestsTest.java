@@ -46,7 +46,10 @@ class DocumentedRequestsTest {
     Page page = Page.of("docs/node.md");
     String pairs = "'" + String.join("\n", page.find("`(\\{\"key\".*?\\})`")) + "'";
     for (String line : page.find(LINE)) {
-      curl.type(line.replaceFirst(" +# .*", "").replace("@pairs.jsonl", pairs));
+      curl.type(
+          line.replaceFirst(" +# .*", "")
+              .replace("@pairs.jsonl", pairs)
+              .replace("-H \"$ADMIN\"", Curl.ADMIN));
     }
     curl.type("curl /kv/greeting  # 200 hello");
     curl.type("curl /kv/order  # 200 paid");
@@ -59,6 +62,6 @@ class DocumentedRequestsTest {
     List<String> lines = Page.of("docs/operations/poisoned-command.md").find(LINE);
     String skip = lines.get(1);
     assertThat(curl.type(lines.get(0))).contains(skip.substring(skip.indexOf("/skip")));
-    curl.type(skip);
+    curl.type(skip.replace("-H \"Authorization: Bearer $(cat data/a/http-token)\"", Curl.ADMIN));
   }
 }

@@ -26,7 +26,6 @@ import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -44,13 +43,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
@@ -631,8 +628,7 @@ class FullNodeTest {
         .withMethod(HttpMethods.lookup(words[0]).orElseThrow())
         .addHeader(RawRequestURI.create(words[1]))
         .addAttribute(RequestMemory.DROP_CONNECTION, dropped::incrementAndGet)
-        .addAttribute(
-            AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getLoopbackAddress()));
+        .addHeader(OneNode.ADMINISTRATOR);
   }
 
   private HttpResponse answer(String line, String body, String idempotencyKey) {

@@ -13,7 +13,6 @@ import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Layout;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,12 +27,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
@@ -260,10 +257,10 @@ public final class FuzzTargets {
           request = request.addHeader(RawHeader.create(header[0], header[1]));
         }
       }
-      return request
-          .addHeader(RawRequestURI.create(first[1]))
-          .addAttribute(
-              AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getLoopbackAddress()));
+      if (request.getHeader("Authorization").isEmpty() && request.getHeader("Host").isEmpty()) {
+        request = request.addHeader(OneNode.ADMINISTRATOR); // The others reach the access checks.
+      }
+      return request.addHeader(RawRequestURI.create(first[1]));
     }
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.log.NodeId;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
@@ -23,7 +21,6 @@ import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
@@ -73,16 +70,10 @@ class HttpApiTest {
   }
 
   @Test
-  void the_why_route_is_open_to_everybody_and_the_record_route_only_to_local_users() {
+  void the_why_route_is_open_to_everybody_and_the_record_route_only_to_administrators() {
     assertAnswer(get("/why"), 200, "\"summary\":\"a follows b in term ");
-    assertAnswer(get("/record"), 403, "from the machine itself");
-    assertAnswer(
-        get("/record")
-            .addAttribute(
-                AttributeKeys.remoteAddress,
-                RemoteAddress.create(InetAddress.getLoopbackAddress())),
-        200,
-        "");
+    assertAnswer(get("/record"), 401, "/data/a/http-token");
+    assertAnswer(get("/record").addHeader(OneNode.ADMINISTRATOR), 200, "");
     node.formed = false;
     assertAnswer(get("/why"), 200, "\"role\":\"FORMING\"");
   }

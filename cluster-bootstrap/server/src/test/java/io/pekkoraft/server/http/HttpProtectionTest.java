@@ -90,14 +90,14 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void reads_are_open_and_writes_need_the_current_token() throws Exception {
+  void reads_and_writes_need_the_current_token() throws Exception {
     Path tokenFile = file("token", "\ufeffsesame\r\n");
     String address = "http://127.0.0.1:" + serve(HttpProtection.of(tokenFile, null, null, null));
     HttpClient client = HttpClient.newHttpClient();
     assertThat(put(client, address, null)).isEqualTo(401);
     assertThat(put(client, address, "sesam")).isEqualTo(401);
     assertThat(put(client, address, "sesame")).isEqualTo(204);
-    assertThat(get(client, address)).isEqualTo(200);
+    assertThat(get(client, address)).isEqualTo(401);
 
     file("token", "other");
     await(() -> put(client, address, "other") == 204);
@@ -121,7 +121,7 @@ public class HttpProtectionTest {
   }
 
   @Test
-  void client_certificates_authenticate_writes_and_the_server_key_is_reloaded() throws Exception {
+  void client_certificates_authenticate_requests_and_the_server_key_is_reloaded() throws Exception {
     KeyStore node = newKey("node");
     KeyStore worker = newKey("worker");
     Path certificate = file("node.crt", certificate(node));
@@ -129,7 +129,8 @@ public class HttpProtectionTest {
     Path authorities = file("clients.crt", "Those of our workers:\n" + certificate(worker));
     String address =
         "https://127.0.0.1:" + serve(HttpProtection.of(null, certificate, key, authorities));
-    assertThat(get(client(node, null), address)).isEqualTo(404);
+    assertThat(get(client(node, null), address)).isEqualTo(401);
+    assertThat(get(client(node, worker), address)).isEqualTo(404);
     assertThat(put(client(node, null), address, null)).isEqualTo(401);
     assertThat(put(client(node, worker), address, null)).isEqualTo(204);
 
@@ -139,7 +140,7 @@ public class HttpProtectionTest {
     assertThatThrownBy(() -> HttpProtection.of(null, certificate, key, authorities))
         .hasMessageContaining("the key does not match the first certificate");
     file("node.crt", certificate(next));
-    await(() -> get(client(next, null), address) == 200);
+    await(() -> get(client(next, worker), address) == 200);
   }
 
   @Test

@@ -45,7 +45,7 @@ class HttpSemanticsTest {
     node.members = new Configuration(members.subList(0, 3), members.subList(3, 4));
     node.backup = new byte[] {1};
     node.state.useVersion(node.state.newestVersion());
-    curl = new Curl(node, materializer);
+    curl = new Curl(node, materializer).asAdministrator();
   }
 
   @AfterAll
@@ -199,7 +199,7 @@ class HttpSemanticsTest {
     curl.type("curl -X PUT -d later /map/m/k");
     node.members = before;
 
-    HttpResponse retry = new Curl(node, materializer).ask(keyed).join();
+    HttpResponse retry = new Curl(node, materializer).asAdministrator().ask(keyed).join();
     assertThat(retry.status()).isEqualTo(first.status());
     assertThat(retry.getHeaders()).containsExactlyInAnyOrderElementsOf(first.getHeaders());
     assertThat(curl.begin(retry)).isEqualTo(curl.begin(first));

@@ -13,12 +13,13 @@ import io.pekkoraft.cli.admin.Admin;
 import io.pekkoraft.cli.admin.HttpAdmin;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.load.Loader;
+import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
-import io.pekkoraft.server.http.security.HttpProtection;
+import io.pekkoraft.server.http.security.AdminToken;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.Waiting;
 import java.io.BufferedReader;
@@ -59,9 +60,14 @@ class HttpServerTest {
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "http");
   private int port;
 
+  @TempDir Path data;
+
   @BeforeEach
-  void serve() {
-    port = serve(system, Duration.ofSeconds(30));
+  void serve() throws IOException {
+    port = FreePorts.take();
+    node.adminToken =
+        AdminToken.write(data, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    serve(node, system, Duration.ofSeconds(30), port);
   }
 
   private int serve(ActorSystem<Void> by, Duration timeout) {
@@ -69,8 +75,12 @@ class HttpServerTest {
   }
 
   private static int serve(OneNode served, ActorSystem<Void> by, Duration timeout) {
+    return serve(served, by, timeout, 0);
+  }
+
+  private static int serve(OneNode served, ActorSystem<Void> by, Duration timeout, int port) {
     HttpApi api = new HttpApi(served, Materializer.matFromSystem(by), 1000, timeout, true);
-    return HttpServer.bind(by, api, HttpProtection.none(), "127.0.0.1", 0)
+    return HttpServer.bind(by, api, served.protection(), "127.0.0.1", port)
         .toCompletableFuture()
         .join()
         .localAddress()
@@ -97,6 +107,28 @@ class HttpServerTest {
   }
 
   @Test
+  void a_request_whose_length_is_ambiguous_gets_400_and_stores_nothing() throws IOException {
+    String chunked = "Transfer-Encoding: chunked\r\n\r\n";
+    assertThat(
+            List.of(
+                chunked + "1 0\r\n" + "x".repeat(16) + "\r\n0\r\n\r\n",
+                "Transfer-Encoding: \"chunked\"\r\nContent-Length: 5\r\n\r\nhello",
+                "Content-Length: 18446744073709551621\r\n\r\nhello")) // 2^64 + 5
+        .allSatisfy(framing -> assertThat(put(framing)).startsWith("HTTP/1.1 400"));
+    assertThat(node.store.view().entries()).isEmpty();
+    assertThat(put(chunked + "5\r\nhello\r\n0\r\n\r\n")).startsWith("HTTP/1.1 204");
+  }
+
+  /** Sends a write that ends with the given headers and body, and returns the status line. */
+  private String put(String framing) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      String head = "PUT /kv/key HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n";
+      socket.getOutputStream().write((head + framing).getBytes(UTF_8));
+      return new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);
+    }
+  }
+
+  @Test
   void the_suggested_skip_command_names_a_host_at_which_the_node_listens() throws IOException {
     node.stopped = new StoppedApplying(17, -2, "no code", "skip it");
     Map<String, String> named =
@@ -108,7 +140,7 @@ class HttpServerTest {
             "::", "127.0.0.1");
     for (Map.Entry<String, String> host : named.entrySet()) {
       node.httpHost = host.getKey();
-      assertThat(ask("GET /status", "")).contains("curl -X POST 'http://" + host.getValue() + ":");
+      assertThat(ask("GET /status", "")).contains(" 'http://" + host.getValue() + ":");
     }
   }
 
@@ -116,13 +148,17 @@ class HttpServerTest {
   void the_status_suggests_a_working_request_to_skip_a_poisoned_command() throws IOException {
     node.stopped = new StoppedApplying(17, -2, "no code", "skip it");
     String status = ask("GET /status", "");
-    assertThat(status).contains("\"cause\":\"no code\"", "curl -X POST 'http://127.0.0.1:");
+    assertThat(status)
+        .contains(
+            "\"cause\":\"no code\"",
+            "curl -X POST -H \\\"Authorization: Bearer $(cat '%s')\\\" 'http://127.0.0.1:"
+                .formatted(node.adminToken.file()));
     String typed =
         status.substring(status.indexOf("/skip?"), status.indexOf("'\"", status.indexOf("/skip?")));
     assertThat(typed).isEqualTo("/skip?index=17&hash=fffffffffffffffe");
-    assertThat(ask("POST " + typed, "")).startsWith("HTTP/1.1 200").contains("\"skipped\":17");
-    assertThat(ask("POST /skip?index=17&hash=1", "")).startsWith("HTTP/1.1 409");
-    assertThat(ask("POST /skip?index=17", "")).startsWith("HTTP/1.1 400").contains("hash=HASH");
+    assertThat(administer("POST " + typed)).startsWith("HTTP/1.1 200").contains("\"skipped\":17");
+    assertThat(administer("POST /skip?index=17&hash=1")).startsWith("HTTP/1.1 409");
+    assertThat(administer("POST /skip?index=17")).startsWith("HTTP/1.1 400").contains("hash=HASH");
     assertThat(ask("GET " + typed, "")).startsWith("HTTP/1.1 405");
   }
 
@@ -134,7 +170,7 @@ class HttpServerTest {
 
   @Test
   void a_snapshot_needs_post_and_a_backup_needs_get() throws IOException {
-    assertThat(ask("POST /snapshot", "")).contains("{\"index\":0}");
+    assertThat(administer("POST /snapshot")).contains("{\"index\":0}");
     assertThat(ask("GET /snapshot", "")).startsWith("HTTP/1.1 405");
     assertThat(ask("POST /backup", "")).startsWith("HTTP/1.1 405");
   }
@@ -450,6 +486,10 @@ class HttpServerTest {
     } catch (IOException e) {
       return e.toString();
     }
+  }
+
+  private String administer(String line) throws IOException {
+    return ask(line + " HTTP/1.1\r\nAuthorization: Bearer " + node.adminToken.value(), "");
   }
 
   /**

@@ -10,23 +10,18 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.admin.MembersRoute;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests listing and changing the members over HTTP. */
 class MembersRouteTest {
-  private static final String HERE = "127.0.0.1";
   private static final Member A = new Member(NodeId.of("a"), 1, "pekko://s@h:1");
   private static final Member B = new Member(NodeId.of("b"), 2, "pekko://s@h:2");
   private static final Member C = new Member(NodeId.of("c"), 3, "pekko://s@h:3");
@@ -38,12 +33,10 @@ class MembersRouteTest {
     node.members = new Configuration(List.of(A, B), List.of(C));
   }
 
-  private HttpResponse ask(boolean mayChange, String from, String line, String body) {
+  private HttpResponse ask(boolean mayChange, String line, String body) {
     String[] words = line.split(" ", -1);
     HttpRequest request =
-        HttpRequest.create(words[1])
-            .withMethod(HttpMethods.lookup(words[0]).orElseThrow())
-            .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(address(from)));
+        HttpRequest.create(words[1]).withMethod(HttpMethods.lookup(words[0]).orElseThrow());
     return ask(mayChange, request, body);
   }
 
@@ -54,16 +47,8 @@ class MembersRouteTest {
         .join();
   }
 
-  private static InetAddress address(String text) {
-    try {
-      return InetAddress.getByName(text);
-    } catch (UnknownHostException impossible) {
-      throw new AssertionError(impossible);
-    }
-  }
-
   private void assertAnswer(String line, String body, int status, String... texts) {
-    HttpResponse response = ask(true, HERE, line, body);
+    HttpResponse response = ask(true, line, body);
     for (String text : texts) {
       assertThat(body(response)).contains(text);
     }
@@ -134,7 +119,7 @@ class MembersRouteTest {
 
   @Test
   void the_whole_list_is_replaced_only_if_the_current_members_are_as_expected() {
-    String told = body(ask(true, HERE, "GET /members", ""));
+    String told = body(ask(true, "GET /members", ""));
     String present = told.substring(told.indexOf('['), told.lastIndexOf(']') + 1);
     String wanted = "{\"expected\":" + present + ",\"members\":[\"a\",\"c\"]}";
     assertAnswer("POST /members", wanted, 200);
@@ -164,9 +149,7 @@ class MembersRouteTest {
             "{\"members\":[\"a\"]}",
             "{\"expected\":[\"a\",\"b\",{\"id\":\"c\",\"votes\":false}],\"members\":[]}",
             "{\"id\":\"d\",\"address\":\"pekko://s@h:4\",\"incarnation\":\"x\"}")) {
-      assertThat(ask(true, HERE, "POST /members", body).status().intValue())
-          .as(body)
-          .isEqualTo(400);
+      assertThat(ask(true, "POST /members", body).status().intValue()).as(body).isEqualTo(400);
     }
     for (String query : List.of("?to=", "?too=b", "?to=b&to2=c")) {
       assertAnswer("POST /transfer" + query, "", 400, "/transfer?to=ID");
@@ -177,11 +160,11 @@ class MembersRouteTest {
   @Test
   void changes_are_forbidden_unless_they_are_enabled() {
     for (String line : List.of("POST /members", "DELETE /members/b", "POST /transfer")) {
-      HttpResponse off = ask(false, HERE, line, "{\"id\":\"c\"}");
+      HttpResponse off = ask(false, line, "{\"id\":\"c\"}");
       assertThat(off.status().intValue()).as(line).isEqualTo(403);
       assertThat(body(off)).contains("PEKKO_RAFT_HTTP_CHANGE_MEMBERS");
     }
-    assertThat(ask(false, "10.0.0.9", "GET /members", "").status().intValue()).isEqualTo(200);
+    assertThat(ask(false, "GET /members", "").status().intValue()).isEqualTo(200);
   }
 
   @Test

@@ -20,12 +20,15 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.limits.HeapShares;
 import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.request.ServedNode;
+import io.pekkoraft.server.http.security.AdminToken;
+import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.server.kv.KeyValueStore;
 import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.structures.Structures;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -37,12 +40,19 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.jspecify.annotations.Nullable;
 
 /** A fake single-member group that commits at once, unless a test makes it refuse or hang. */
 final class OneNode implements ServedNode, RaftGroup {
+  static final String ADMIN_TOKEN = "of-the-data-directory";
+
+  /** The header with which a request administers this node. */
+  static final RawHeader ADMINISTRATOR = RawHeader.create("Authorization", "Bearer " + ADMIN_TOKEN);
+
   final ServerState state = new ServerState();
   final KeyValueStore store = state.store();
+  volatile AdminToken adminToken = new AdminToken(Path.of("/data/a/http-token"), ADMIN_TOKEN);
   volatile NodeLimits limits = new NodeLimits(state, new HeapShares(512 << 20));
   long index;
   boolean formed = true;
@@ -311,6 +321,11 @@ final class OneNode implements ServedNode, RaftGroup {
   @Override
   public String metrics() {
     return "index " + index + "\n";
+  }
+
+  @Override
+  public HttpProtection protection() {
+    return HttpProtection.none().withAdminToken(adminToken);
   }
 
   @Override

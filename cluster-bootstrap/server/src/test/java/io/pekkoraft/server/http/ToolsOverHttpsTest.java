@@ -89,6 +89,12 @@ class ToolsOverHttpsTest {
         .getPort();
   }
 
+  /** Serves plain HTTP, gives the tools its token, and returns the address. */
+  private String serveWithToken() {
+    variables.put("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"));
+    return "127.0.0.1:" + serve(HttpProtection.of(directory.resolve("token"), null, null, null));
+  }
+
   private int serve(String certificate) {
     return serve(protection(certificate));
   }
@@ -113,12 +119,13 @@ class ToolsOverHttpsTest {
   }
 
   @Test
-  void reads_are_open_and_administration_needs_the_token_or_a_certificate() {
+  void reads_and_administration_need_the_token_or_a_certificate() {
     String url = "https://127.0.0.1:" + serve("node");
-    assertThat(raft(0, "status", "--node", url + "/")).contains("a  follower  term 3");
+    assertThat(raft(1, "status", "--node", url)).contains("its token");
     assertThat(raft(1, "snapshot", "--node", url)).contains("its token");
 
     variables.put("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"));
+    assertThat(raft(0, "status", "--node", url + "/")).contains("a  follower  term 3");
     assertThat(raft(0, "snapshot", "--node", url)).contains(SNAPSHOT);
 
     variables.remove("PEKKO_RAFT_HTTP_TOKEN_FILE");
@@ -128,6 +135,7 @@ class ToolsOverHttpsTest {
 
   @Test
   void the_leader_is_asked_over_https_too() {
+    variables.put("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"));
     OneNode follower = new OneNode();
     node.id = NodeId.of("b");
     follower.leaderHttp = "127.0.0.1:" + serve(node, protection("node"));
@@ -171,7 +179,7 @@ class ToolsOverHttpsTest {
 
   @Test
   void a_backup_into_a_directory_creates_a_verifiable_backup_set() throws Exception {
-    String plain = "127.0.0.1:" + serve(HttpProtection.none());
+    String plain = serveWithToken();
     Path sets = Files.createDirectory(Path.of(file("sets")));
     assertThat(raft(1, "backup", sets.toString(), "--node", plain)).contains("the disk is full");
     assertThat(sets).isEmptyDirectory();
@@ -204,7 +212,7 @@ class ToolsOverHttpsTest {
 
   @Test
   void a_backup_that_fails_says_whether_the_member_or_the_file_is_the_cause() {
-    String plain = "127.0.0.1:" + serve(HttpProtection.none());
+    String plain = serveWithToken();
     assertThat(raft(1, "backup", file("kv.backup"), "--node", plain))
         .contains("at a, no snapshot: the disk is full");
     node.backup = new byte[] {1};
@@ -226,11 +234,12 @@ class ToolsOverHttpsTest {
   }
 
   @Test
-  void a_local_cluster_with_certificates_is_asked_over_https(@TempDir Path data)
-      throws IOException {
+  void a_local_cluster_is_asked_over_https_and_with_the_token_that_its_file_names(
+      @TempDir Path data) throws IOException {
     String members =
         "pekko-raft.node.members = [{ id = a, host = \"127.0.0.1\", port = 1, http-port = %d }]\n"
-            .formatted(serve("node"));
+                .formatted(serve("node"))
+            + "pekko-raft.node.http.token-file = \"%s\"\n".formatted(file("token"));
     for (String certificate : List.of("node.crt", "${PEKKO_RAFT_NODE_ID}\".crt\"")) {
       Files.writeString(
           data.resolve("cluster.conf"),

@@ -32,6 +32,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OfferedRoutesTest {
   private static final Pattern FIELD = Pattern.compile("\"outcome\":\"\\w+\"|\"\\w+\":");
 
+  /** Matches the requests that need a token even if no credentials are configured. */
+  private static final Pattern ADMINISTRATION =
+      Pattern.compile(" /(record|snapshot|backup|skip|transfer)| -[dX] .* /members");
+
   private final ActorTestKit kit = ActorTestKit.create();
   private final OneNode node = new OneNode();
   private final Curl curl = new Curl(node, Materializer.matFromSystem(kit.system()));
@@ -83,7 +87,8 @@ class OfferedRoutesTest {
   private HttpResponse ask(String request) {
     node.stopped =
         request.contains("/skip") ? new StoppedApplying(17, 0x89abcdef01234567L, "a", "b") : null;
-    return curl.ask(request).join();
+    boolean administers = ADMINISTRATION.matcher(request).find();
+    return curl.ask(administers ? Curl.ADMIN + " " + request : request).join();
   }
 
   private Set<String> shape(HttpResponse response) {

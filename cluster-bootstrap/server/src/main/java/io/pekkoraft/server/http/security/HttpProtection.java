@@ -25,13 +25,11 @@ import org.jspecify.annotations.Nullable;
  * Authenticates and authorizes HTTP requests.
  *
  * <p>The node can be configured to require credentials: a token, or a client certificate from a
- * trusted authority. Writes and administration then need the credentials, and optionally reads do
- * too. Even requests from a loopback address need them, because the node cannot reliably
- * distinguish a local proxy from a local user.
+ * trusted authority. Every request then needs them, except the health probes.
  *
- * <p>If no credentials are configured, any client may read, and any client except a cross-origin
- * web page may write. Only users on the same machine may then administer the node: see {@link
- * RequestOrigin}. Health probes never need credentials.
+ * <p>If no credentials are configured, any client except another site's web page may read and
+ * write: see {@link RequestOrigin}. Administration then needs the {@link AdminToken}. The sender's
+ * address never counts, because a proxy or a tunnel makes any client look like a local user.
  */
 public final class HttpProtection {
   private static final String BEARER = "Bearer ";
@@ -40,25 +38,25 @@ public final class HttpProtection {
   private final @Nullable Supplier<String> token;
   private final @Nullable Supplier<PemFiles.Tls> tls;
   private final boolean asksClients;
-  private final boolean protectsReads;
+  private final @Nullable AdminToken adminToken;
   private final RequestOrigin sender;
 
   private HttpProtection(
       @Nullable Supplier<String> token,
       @Nullable Supplier<PemFiles.Tls> tls,
       boolean asksClients,
-      boolean protectsReads,
+      @Nullable AdminToken adminToken,
       RequestOrigin sender) {
     this.token = token;
     this.tls = tls;
     this.asksClients = asksClients;
-    this.protectsReads = protectsReads;
+    this.adminToken = adminToken;
     this.sender = sender;
   }
 
   /**
    * Returns an instance that requires no credentials, so every program that reaches the port may
-   * write.
+   * read and write. Nobody may administer the node.
    */
   public static HttpProtection none() {
     return of(null, null, null, null);
@@ -91,36 +89,28 @@ public final class HttpProtection {
             ? null
             : PemFiles.tls(certificate, key, clientAuthorities),
         clientAuthorities != null,
-        false,
+        null,
         RequestOrigin.of(List.of(), List.of()));
   }
 
-  /**
-   * Returns a copy in which reads also need credentials.
-   *
-   * @throws IllegalArgumentException if no credentials are configured
-   */
-  public HttpProtection withProtectedReads() {
-    if (!hasCredentials()) {
-      throw new IllegalArgumentException(
-          "protect-reads needs token-file or tls.client-authorities");
-    }
-    return new HttpProtection(token, tls, asksClients, true, sender);
+  /** Returns a copy that also accepts this token, for a node without configured credentials. */
+  public HttpProtection withAdminToken(AdminToken own) {
+    return new HttpProtection(token, tls, asksClients, own, sender);
   }
 
   /**
    * Returns a copy that trusts the given host names and origins.
    *
-   * @param ownHosts names by which users of this machine may reach the node
+   * @param ownHosts the names by which clients without credentials may reach the node
    * @param allowedOrigins the origins of the web pages that may send writes
    * @throws IllegalArgumentException if an origin is malformed
    */
   public HttpProtection withKnownNames(List<String> ownHosts, List<String> allowedOrigins) {
     return new HttpProtection(
-        token, tls, asksClients, protectsReads, RequestOrigin.of(ownHosts, allowedOrigins));
+        token, tls, asksClients, adminToken, RequestOrigin.of(ownHosts, allowedOrigins));
   }
 
-  /** Returns whether writes need a token or a client certificate. */
+  /** Returns whether reads and writes need a token or a client certificate. */
   public boolean hasCredentials() {
     return token != null || asksClients;
   }
@@ -128,10 +118,10 @@ public final class HttpProtection {
   /** Describes the access rules for a log message. */
   public String describe() {
     if (!hasCredentials()) {
-      return "reads and writes are open to every program that reaches the port; set"
-          + " pekko-raft.node.http.token-file to require a token";
+      return "reads and writes are open to every program that reaches the port; administration "
+          + (adminToken == null ? "is off" : "needs the token in " + adminToken.file());
     }
-    return (protectsReads ? "reads and writes need " : "reads are open; writes need ")
+    return "reads, writes and administration need "
         + credentials()
         + (tls == null ? ", which is sent unencrypted" : "");
   }
@@ -158,13 +148,19 @@ public final class HttpProtection {
   public String curl(@Nullable String http, String host) {
     String address = http == null ? "127.0.0.1:PORT" : http;
     String port = address.substring(address.lastIndexOf(':') + 1);
-    String credentials =
-        token != null
-            ? "-H 'Authorization: Bearer TOKEN' "
-            : asksClients ? "--cert CERTIFICATE --key KEY " : "";
     return "curl -X POST "
-        + credentials
+        + curlCredentials()
         + (tls == null ? "'http://" + inUrl(host) + ":" + port : "'https://" + address);
+  }
+
+  private String curlCredentials() {
+    if (adminToken != null) {
+      return adminToken.curlOption() + " ";
+    }
+    if (token != null) {
+      return "-H 'Authorization: Bearer TOKEN' ";
+    }
+    return asksClients ? "--cert CERTIFICATE --key KEY " : "";
   }
 
   /** Converts a bind host to the host that a local user would put in a URL. */
@@ -194,36 +190,62 @@ public final class HttpProtection {
 
   /** Returns an error response if the request lacks the required access; otherwise empty. */
   public Optional<HttpResponse> refusal(HttpRequest request, Access access) {
-    if (access == Access.PROBE || (access == Access.READ && !protectsReads)) {
+    if (access == Access.PROBE) {
       return Optional.empty();
     }
     String authorization = request.getHeader("Authorization").map(HttpHeader::value).orElse("");
     if (isToken(after(BEARER, authorization))) {
       return Optional.empty();
     }
+    if (!hasCredentials()) {
+      return refusalWithoutCredentials(request, access);
+    }
     // Browsers send certificates and passwords automatically, even for cross-origin requests.
     if (sender.isForeignPage(request)) {
-      return Optional.of(
-          Problem.forbidden(
-              "this request comes from a web page (it has an Origin header) that is not listed in"
-                  + " pekko-raft.node.http.allowed-origins"));
+      return Optional.of(foreignPage());
     }
-    if (hasCredentials()) {
-      boolean isKnown =
-          (asksClients && showsCertificate(request))
-              || (access == Access.READ && isToken(password(authorization)));
-      return isKnown ? Optional.empty() : Optional.of(unauthorized(access));
-    }
-    return access == Access.ADMINISTER
-        ? sender.whyNotLocal(request).map(HttpProtection::notLocal)
-        : Optional.empty();
+    boolean isKnown =
+        (asksClients && showsCertificate(request))
+            || (access == Access.READ && isToken(password(authorization)));
+    return isKnown ? Optional.empty() : Optional.of(unauthorized(access));
   }
 
-  private static HttpResponse notLocal(String why) {
+  private Optional<HttpResponse> refusalWithoutCredentials(HttpRequest request, Access access) {
+    if (!sender.hasOwnHost(request)) {
+      return Optional.of(
+          Problem.forbidden(
+              "a node without credentials answers only to its own names, and the Host header has"
+                  + " another. Use an IP address, add the name to"
+                  + " pekko-raft.node.http.allowed-hosts, or set pekko-raft.node.http.token-file"));
+    }
+    if (access == Access.READ) {
+      return Optional.empty(); // A browser does not show the answer to another site's page.
+    }
+    if (sender.isForeignPage(request)) {
+      return Optional.of(foreignPage());
+    }
+    return access == Access.WRITE ? Optional.empty() : Optional.of(noAdministrator());
+  }
+
+  private static HttpResponse foreignPage() {
     return Problem.forbidden(
-        "a node without a token takes this request only from the machine itself, and "
-            + why
-            + ". To administer the node from elsewhere, set pekko-raft.node.http.token-file");
+        "this request comes from a web page (it has an Origin header) that is not listed in"
+            + " pekko-raft.node.http.allowed-origins");
+  }
+
+  private HttpResponse noAdministrator() {
+    if (adminToken == null) {
+      return Problem.forbidden(
+          "this node has no token for administrators, and its log says why. Use raft with --member,"
+              + " or set pekko-raft.node.http.token-file");
+    }
+    return Problem.unauthorized(
+            ("this request needs the token in the file %s on the node's machine. Run raft there as"
+                    + " a user who may read that file, or name the file in"
+                    + " PEKKO_RAFT_HTTP_TOKEN_FILE, or use curl %s. To administer all nodes from"
+                    + " one machine, set pekko-raft.node.http.token-file")
+                .formatted(adminToken.file(), adminToken.curlOption()))
+        .addHeader(RawHeader.create(AdminToken.HEADER, adminToken.header()));
   }
 
   private HttpResponse unauthorized(Access access) {
@@ -244,8 +266,12 @@ public final class HttpProtection {
   }
 
   private boolean isToken(String shown) {
-    return token != null
-        && MessageDigest.isEqual(token.get().getBytes(UTF_8), shown.getBytes(UTF_8));
+    return (token != null && isSame(token.get(), shown))
+        || (adminToken != null && isSame(adminToken.value(), shown));
+  }
+
+  private static boolean isSame(String secret, String shown) {
+    return MessageDigest.isEqual(secret.getBytes(UTF_8), shown.getBytes(UTF_8));
   }
 
   /**
