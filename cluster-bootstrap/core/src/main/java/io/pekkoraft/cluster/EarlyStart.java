@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.pekkoraft.cluster.config.Development;
 import io.pekkoraft.cluster.config.PluginReport;
 import io.pekkoraft.downing.actor.DowningSettings;
+import io.pekkoraft.persistence.wal.DefaultJournalCheck;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -29,6 +30,7 @@ public final class EarlyStart extends ExtensionId<Extension> {
 
   @Override
   public Extension createExtension(ActorSystem<?> system) {
+    DefaultJournalCheck.require(system.classicSystem());
     if (!isWanted(system)) {
       return new Extension() {};
     }

@@ -6,6 +6,7 @@ import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.coordination.actor.ApplicationSession;
 import io.pekkoraft.coordination.actor.Coordination;
+import io.pekkoraft.persistence.wal.DefaultJournalCheck;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.HashMap;
@@ -121,6 +122,7 @@ public final class RaftSingleton implements Extension {
       boolean followsPekko,
       Function<RaftSingletonSettings, List<String>> unused) {
     configuration.checkListed(singleton.name());
+    DefaultJournalCheck.requireForMovingActors(system.settings().config());
     RaftSingletonSettings settings = singleton.settings().orElse(configuration.settings());
     Started first = started.get(singleton.name());
     if (first == null) {

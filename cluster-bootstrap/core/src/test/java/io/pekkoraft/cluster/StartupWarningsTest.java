@@ -8,13 +8,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.testing.Page;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,8 +21,6 @@ import org.slf4j.LoggerFactory;
 
 /** A process warns at startup about settings that work only until the first failover. */
 class StartupWarningsTest {
-  private static final String DEFAULT_JOURNAL =
-      "pekko.persistence.journal.plugin = \"pekko-raft.persistence.journal\"\n";
   private static final String COORDINATOR_LEASE =
       "pekko.cluster.sharding.coordinator-singleton.use-lease";
 
@@ -43,27 +38,6 @@ class StartupWarningsTest {
   @AfterEach
   void stopListening() {
     logger.detachAppender(log);
-  }
-
-  @Test
-  void the_local_journal_as_the_default_plugin_causes_a_warning_in_a_distributed_application() {
-    start(DEFAULT_JOURNAL);
-    assertThat(warnings("pekko.persistence.journal.plugin"))
-        .singleElement()
-        .asString()
-        .contains("not replicated");
-  }
-
-  @Test
-  void the_local_journal_as_the_default_plugin_causes_no_warning_in_a_single_process() {
-    String settings = DEFAULT_JOURNAL + "pekko.actor.provider = local";
-    ActorTestKit kit = ActorTestKit.create(ConfigFactory.load(ConfigFactory.parseString(settings)));
-    try {
-      WalStores.get(Adapter.toClassic(kit.system()));
-    } finally {
-      kit.shutdownTestKit();
-    }
-    assertThat(warnings("pekko.persistence.journal.plugin")).isEmpty();
   }
 
   @Test
@@ -87,7 +61,6 @@ class StartupWarningsTest {
 
     start(coordinatorLease(documented));
     assertThat(warnings(COORDINATOR_LEASE)).isEmpty();
-    assertThat(warnings("pekko.persistence.journal.plugin")).isEmpty();
   }
 
   /**

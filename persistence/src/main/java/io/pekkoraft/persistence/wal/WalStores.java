@@ -64,8 +64,6 @@ public final class WalStores implements Extension {
   private WalStores(ExtendedActorSystem system) {
     this.system = system;
     system.registerOnTermination(this::closeAll);
-    DefaultJournalCheck.warn(
-        system.settings().config(), system.provider().getDefaultAddress().hasGlobalScope());
   }
 
   public static WalStores get(org.apache.pekko.actor.ActorSystem system) {
@@ -258,6 +256,7 @@ public final class WalStores implements Extension {
    */
   WalHandle open(Config config) {
     try {
+      DefaultJournalCheck.require(system);
       WalSettings settings = WalSettings.from(config, system.settings().config());
       ExecutionContext background =
           system.dispatchers().lookup(config.getString("background-dispatcher"));
