@@ -144,7 +144,7 @@ public final class RaftReadJournal
     return queries.lastSequenceNr(persistenceId);
   }
 
-  /** Reads the timestamp of the event's {@code TimestampOffset}. */
+  /** Reads the time at which the journal stored the event. A query from that time includes it. */
   @Override
   public CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequenceNr) {
     return queries.timestampOf(persistenceId, sequenceNr);

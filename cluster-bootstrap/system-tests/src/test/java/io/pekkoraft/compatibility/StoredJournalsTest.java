@@ -34,8 +34,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.Sequence;
+import org.apache.pekko.persistence.query.TimestampOffset;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
+import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -199,6 +203,30 @@ class StoredJournalsTest {
       Node node = new Node(systems.start("r", archive.equals(PLACED) ? placed("r") : SETTINGS));
       checkContent(List.of(node));
       checkThatWorkContinues(node, release);
+    }
+  }
+
+  /** With {@code offsets = timestamp}, 0.6.0 stored these bytes after the last "early" event. */
+  @Test
+  void a_projection_continues_from_a_stored_timestamp_offset() throws IOException {
+    String time = "2027-01-05T14:34:58.628001Z";
+    byte[] bytes = String.join(";", time, time, "Cart|dora-early", "12").getBytes(UTF_8);
+    Release.V0_6_0.unpack(PARTITIONED, temp);
+    restore("backups");
+    try (Systems systems = new Systems(temp, "r")) {
+      Node node = new Node(systems.start("r", SETTINGS));
+      get(RaftJournal.get(node.system).whenReady(TIMEOUT));
+      List<String> handled = new CopyOnWriteArrayList<>();
+      var projection = Shop.projection("timed", node.system, handled::add);
+      Object offset = SerializationExtension.get(node.system).deserialize(bytes, 39, "TSO").get();
+      get(projection.updateOffset(node.system, (TimestampOffset) offset));
+
+      addToCart(node, "ann-early", "new");
+      node.system.systemActorOf(projection.behavior(), "timed", Props.empty());
+
+      checkThatOnlyLaterEventsAreHandled(handled);
+      Waiting.await("a sequence replaces the timestamp")
+          .until(() -> get(projection.storedOffset(node.system)).orElseThrow() instanceof Sequence);
     }
   }
 

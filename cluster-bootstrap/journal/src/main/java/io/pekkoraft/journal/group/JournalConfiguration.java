@@ -16,7 +16,6 @@ import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The checked settings below {@code pekko-raft.journal}. {@code reference.conf} explains each.
@@ -57,17 +56,19 @@ public record JournalConfiguration(
   }
 
   /**
-   * Logs a warning if the given read journal configuration selects timestamp offsets, which are
-   * deprecated.
+   * @param query the section of a read journal
+   * @throws ConfigException if that section asks for another type of offsets
    */
-  public static void warnOfTimestampOffsets(Config query) {
-    if (query.getString("offsets").equals("timestamp")) {
-      LoggerFactory.getLogger(JournalConfiguration.class)
-          .warn(
-              "pekko-raft.journal.query.offsets = timestamp is deprecated. The offset store of"
-                  + " R2DBC projections drops an entity's events silently after a gap in its"
-                  + " sequence numbers, or when ranges of slices are merged. Use sequence; see"
-                  + " docs/journal-queries.md.");
+  public static void requireSequenceOffsets(Config query) {
+    if (!query.getString("offsets").equals("sequence")) {
+      throw new ConfigException.BadValue(
+          query.getValue("offsets").origin(),
+          ROOT + "query.offsets",
+          "queries give out only sequence offsets, because R2DBC projections can drop events with"
+              + " timestamps. Remove this setting. Queries still continue from stored timestamp"
+              + " offsets. The offset store of R2DBC prefers those, so delete an R2DBC projection's"
+              + " rows in projection_timestamp_offset_store once it has stored a new offset. See"
+              + " docs/journal-queries.md#offsets.");
     }
   }
 
@@ -90,7 +91,7 @@ public record JournalConfiguration(
       throw new IllegalArgumentException(
           ROOT + "group and pekko-raft.coordination.group must be different names");
     }
-    warnOfTimestampOffsets(all.getConfig(ROOT + "query"));
+    requireSequenceOffsets(all.getConfig(ROOT + "query"));
     int inFlight = all.getInt(ROOT + "commands-in-flight");
     if (inFlight < 1) {
       throw new IllegalArgumentException(ROOT + "commands-in-flight must be at least 1");

@@ -13,8 +13,6 @@ import io.pekkoraft.journal.query.JournalInventory;
 import io.pekkoraft.log.Printable;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,7 +20,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.query.Offset;
-import org.apache.pekko.persistence.query.TimestampOffset;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -274,11 +271,8 @@ final class ProjectionChange {
    * several envelopes, and only the last of them has that offset. The skip must pass all of them.
    */
   private static Object afterAllParts(Object offset, long stamp) {
-    boolean isOfEvent =
-        offset instanceof TimestampOffset time
-            ? time.timestamp().equals(Instant.EPOCH.plus(Stamps.micros(stamp), ChronoUnit.MICROS))
-            : offset.equals(Offset.sequence(Stamps.offsetOf(stamp) - 1));
-    return isOfEvent ? Offset.sequence(Stamps.offsetOf(stamp)) : offset;
+    long after = Stamps.offsetOf(stamp);
+    return offset.equals(Offset.sequence(after - 1)) ? Offset.sequence(after) : offset;
   }
 
   private JournalAdminException refusal(String why) {

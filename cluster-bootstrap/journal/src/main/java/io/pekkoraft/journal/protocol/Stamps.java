@@ -1,5 +1,7 @@
 package io.pekkoraft.journal.protocol;
 
+import java.time.Instant;
+
 /**
  * A stamp is the position of an event or a state change in the journal: {@code micros * 1024 +
  * slice}. Stamps are positive and unique, and grow in the order of the log. The value {@code
@@ -31,6 +33,11 @@ public final class Stamps {
 
   public static long micros(long stamp) {
     return stamp / SLICES;
+  }
+
+  public static Instant timeOf(long stamp) {
+    long micros = micros(stamp);
+    return Instant.ofEpochSecond(micros / 1_000_000, micros % 1_000_000 * 1000);
   }
 
   public static int slice(long stamp) {

@@ -21,12 +21,10 @@ import scala.jdk.javaapi.CollectionConverters;
 final class EventDecoder {
   private final Payloads payloads;
   private final EventAdapters adapters;
-  private final OffsetFormat offsets;
 
-  EventDecoder(Payloads payloads, EventAdapters adapters, OffsetFormat offsets) {
+  EventDecoder(Payloads payloads, EventAdapters adapters) {
     this.payloads = payloads;
     this.adapters = adapters;
-    this.offsets = offsets;
   }
 
   /**
@@ -50,17 +48,12 @@ final class EventDecoder {
         .handle((done, failure) -> new Decoded(query, stored, payload, metadata));
   }
 
-  /** Returns the envelopes for a query by persistence id. */
-  List<EventEnvelope> envelopes(Decoded decoded) {
-    return envelopes(decoded, new DeliveredItems(QueryStart.BEGINNING));
-  }
-
   /**
    * Returns an envelope for each event that the adapter produces from the stored event. Only the
    * last envelope has an offset that lies after the stored event. A reader that resumes from an
    * earlier envelope's offset therefore gets all of the envelopes again, and misses none.
    */
-  List<EventEnvelope> envelopes(Decoded decoded, DeliveredItems delivered) {
+  List<EventEnvelope> envelopes(Decoded decoded) {
     StampedEvent stored = decoded.stored();
     EntityEvent event = stored.event();
     String id = stored.persistenceId();
@@ -83,12 +76,10 @@ final class EventDecoder {
           ScalaFutures.cause(thrown));
     }
     int count = adapted.size();
+    long after = Stamps.offsetOf(stored.stamp());
     List<EventEnvelope> envelopes = new ArrayList<>(count);
     for (Object part : adapted) {
-      Offset offset =
-          envelopes.size() == count - 1
-              ? offsets.after(stored.stamp(), delivered.add(stored.stamp(), id, event.sequenceNr()))
-              : offsets.before(stored.stamp(), delivered.at(stored.stamp()));
+      Offset offset = Offset.sequence(envelopes.size() == count - 1 ? after : after - 1);
       envelopes.add(
           new EventEnvelope(offset, id, event.sequenceNr(), part, event.timestamp(), metadata));
     }

@@ -86,11 +86,7 @@ public final class EventQueries {
                 start.wasDelivered(
                     stored.stamp(), stored.persistenceId(), stored.event().sequenceNr()))
         .mapAsync(1, stored -> decoder.decode(name, stored))
-        .statefulMapConcat(
-            () -> {
-              DeliveredItems delivered = new DeliveredItems(start);
-              return decoded -> decoder.envelopes(decoded, delivered);
-            });
+        .mapConcat(decoder::envelopes);
   }
 
   public Source<String, NotUsed> persistenceIds(QueryMode mode) {
@@ -122,8 +118,7 @@ public final class EventQueries {
   public CompletionStage<Optional<Instant>> timestampOf(String id, long sequenceNr) {
     return read(id, sequenceNr, 1)
         .thenApply(
-            page ->
-                page.items().stream().findFirst().map(event -> OffsetFormat.timeOf(event.stamp())));
+            page -> page.items().stream().findFirst().map(event -> Stamps.timeOf(event.stamp())));
   }
 
   public <E> CompletionStage<EventEnvelope<E>> load(String id, long sequenceNr) {

@@ -26,9 +26,7 @@ public final class EventQueriesProvider implements ReadJournalProvider {
             clients,
             new JournalPages(clients, settings, system.dispatcher()),
             new EventDecoder(
-                new Payloads(system),
-                persistence.adaptersFor(section.getString("write-plugin")),
-                settings.offsets()));
+                new Payloads(system), persistence.adaptersFor(section.getString("write-plugin"))));
   }
 
   @Override

@@ -179,7 +179,7 @@ final class OffsetCheck<T> {
     Offset kept =
         start.seen().isEmpty()
             ? Offset.sequence(Stamps.offsetOf(Stamps.of(gap.after(), clients.lastSliceOf(issuer))))
-            : Offset.timestamp(OffsetFormat.timeOf(Stamps.of(gap.after() + 1, 0)));
+            : Offset.timestamp(Stamps.timeOf(Stamps.of(gap.after() + 1, 0)));
     return QueryFailures.lostOffset(query.name(), kept);
   }
 

@@ -9,24 +9,17 @@ import java.time.Duration;
  * The settings in the configuration section {@code pekko-raft.journal.query}, or in a copy of that
  * section.
  */
-record QuerySettings(
-    OffsetFormat offsets, int pageSize, int concurrentReads, Duration pauseAfterEmptyRead) {
+record QuerySettings(int pageSize, int concurrentReads, Duration pauseAfterEmptyRead) {
   static final String PATH = "pekko-raft.journal.query";
 
   static QuerySettings of(Config section) {
-    OffsetFormat offsets =
-        switch (section.getString("offsets")) {
-          case "sequence" -> OffsetFormat.SEQUENCE;
-          case "timestamp" -> OffsetFormat.TIMESTAMP;
-          default -> throw bad(section, "offsets", "it must be sequence or timestamp");
-        };
-    JournalConfiguration.warnOfTimestampOffsets(section);
+    JournalConfiguration.requireSequenceOffsets(section);
     Duration pause = section.getDuration("pause-after-empty-read");
     if (pause.isNegative() || pause.compareTo(Duration.ofMinutes(1)) > 0) {
       throw bad(section, "pause-after-empty-read", "it must be from 0 to 1 minute");
     }
     return new QuerySettings(
-        offsets, positive(section, "page-size"), positive(section, "concurrent-reads"), pause);
+        positive(section, "page-size"), positive(section, "concurrent-reads"), pause);
   }
 
   private static int positive(Config section, String key) {

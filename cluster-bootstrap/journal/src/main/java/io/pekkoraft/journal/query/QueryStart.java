@@ -19,10 +19,11 @@ import org.apache.pekko.persistence.query.TimestampOffset;
 record QueryStart(long after, long reached, Map<String, Long> seen) {
   static final QueryStart BEGINNING = new QueryStart(0, 0, Map.of());
 
-  private static final Instant LATEST = OffsetFormat.timeOf(Long.MAX_VALUE);
+  private static final Instant LATEST = Stamps.timeOf(Long.MAX_VALUE);
 
   /**
-   * Reads an offset of either format.
+   * Reads an offset. The journal gives out only sequences. A timestamp is a time of day that the
+   * caller has chosen, or an offset that a reader has stored with an earlier release.
    *
    * @throws IllegalArgumentException if the journal never gives out such an offset
    */

@@ -11,6 +11,7 @@ import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.protocol.Topic;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,6 @@ final class StateChanges {
   private final JournalClients clients;
   private final JournalPages pages;
   private final Payloads payloads;
-  private final OffsetFormat offsets;
   private final boolean hasDeletionsBySlices;
 
   StateChanges(ExtendedActorSystem system) {
@@ -45,7 +45,6 @@ final class StateChanges {
     this.clients = JournalGroup.of(Adapter.toTyped(system)).clients();
     this.pages = new JournalPages(clients, settings, system.dispatcher());
     this.payloads = new Payloads(system);
-    this.offsets = settings.offsets();
     this.hasDeletionsBySlices = section.getBoolean("deleted-states-by-slices");
   }
 
@@ -89,11 +88,7 @@ final class StateChanges {
             state -> start.wasDelivered(state.stamp(), state.persistenceId(), state.revision()))
         .filter(state -> state.value() != null || selection.byTag() || hasDeletionsBySlices)
         .mapAsync(1, this::decode)
-        .statefulMapConcat(
-            () -> {
-              DeliveredItems delivered = new DeliveredItems(start);
-              return decoded -> List.of(this.<A>change(name, decoded, delivered));
-            });
+        .map(decoded -> change(name, decoded));
   }
 
   private record Decoded(EntityState state, @Nullable Object value, @Nullable Throwable failure) {}
@@ -112,8 +107,7 @@ final class StateChanges {
   }
 
   @SuppressWarnings("unchecked") // Pekko's interface lets the caller choose the type of the states.
-  private <A> DurableStateChange<A> change(
-      String query, Decoded decoded, DeliveredItems delivered) {
+  private <A> DurableStateChange<A> change(String query, Decoded decoded) {
     EntityState state = decoded.state();
     String id = state.persistenceId();
     Throwable failure = decoded.failure();
@@ -123,8 +117,7 @@ final class StateChanges {
           new ItemPosition(id, state.revision(), state.stamp(), state.timestamp()),
           ScalaFutures.cause(failure));
     }
-    Offset offset =
-        offsets.after(state.stamp(), delivered.add(state.stamp(), id, state.revision()));
+    Offset offset = Offset.sequence(Stamps.offsetOf(state.stamp()));
     return state.value() == null
         ? new DeletedDurableState<>(id, state.revision(), offset, state.timestamp())
         : new UpdatedDurableState<>(

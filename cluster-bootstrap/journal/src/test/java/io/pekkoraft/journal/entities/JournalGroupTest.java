@@ -6,10 +6,6 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.cluster.DistantMember;
@@ -17,7 +13,6 @@ import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.journal.RaftJournal;
-import io.pekkoraft.journal.group.JournalConfiguration;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -28,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Tests how the journal's group starts, and how the rest of the library sees it. */
 @Tag("slow")
@@ -177,23 +171,6 @@ class JournalGroupTest {
       assertThatThrownBy(() -> RaftJournal.get(cluster.system("a")))
           .isInstanceOf(OperatorException.class)
           .hasMessageContaining("pekko-raft-journal.conf");
-    }
-  }
-
-  @Test
-  void a_node_warns_at_startup_that_timestamp_offsets_are_deprecated() {
-    var logger = (Logger) LoggerFactory.getLogger(JournalConfiguration.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    logger.setLevel(Level.WARN);
-    var kit = SimulatedEntities.KIT.config("a", "pekko-raft.journal.query.offsets = timestamp");
-    try (SimulatedEntities started = SimulatedEntities.start(kit)) {
-      started.awaitReady("a");
-      assertThat(log.list).singleElement().asString().contains("offsets = timestamp is deprecated");
-    } finally {
-      logger.setLevel(null);
-      logger.detachAppender(log);
     }
   }
 }

@@ -54,6 +54,14 @@ class JournalConfigurationTest {
   }
 
   @Test
+  void a_node_that_still_has_timestamp_offsets_is_given_the_upgrade_step() {
+    assertThatThrownBy(() -> read("pekko-raft.journal.query.offsets = timestamp", ALL))
+        .isInstanceOf(OperatorException.class)
+        .hasMessageContainingAll("query.offsets", "Remove", "projection_timestamp_offset_store");
+    assertThat(read("pekko-raft.journal.query.offsets = sequence", ALL)).isNotNull();
+  }
+
+  @Test
   void a_member_without_rocksdb_is_told_which_dependency_to_add() {
     assertThatThrownBy(() -> read("", WITHOUT_ROCKSDB))
         .isInstanceOf(OperatorException.class)

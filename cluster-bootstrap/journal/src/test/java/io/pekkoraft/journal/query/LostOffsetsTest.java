@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * an event that the journal has lost.
  */
 @ExtendWith(QuietLog.class)
-@ParameterizedClass(name = "{0} partitions, offsets = {1}")
+@ParameterizedClass(name = "{0} partitions, stored {1} offsets")
 @CsvSource({"1, sequence", "4, sequence", "4, timestamp"})
 @Tag("slow")
 class LostOffsetsTest {
@@ -38,6 +38,7 @@ class LostOffsetsTest {
   private final QueryCluster world;
   private final ApplicationCluster cluster;
   private final int partitions;
+  private final boolean hasTimestamps;
   private final String id;
 
   @TempDir Path directory;
@@ -45,10 +46,8 @@ class LostOffsetsTest {
   LostOffsetsTest(int partitions, String offsets) {
     this.partitions = partitions;
     this.id = QueryCluster.idIn(new Partitioning("journal", partitions), "Order", 0);
-    this.world =
-        new QueryCluster(
-            QueryCluster.partitioned(partitions, "")
-                .config("pekko-raft.journal.query.offsets = " + offsets));
+    this.hasTimestamps = offsets.equals("timestamp");
+    this.world = new QueryCluster(QueryCluster.partitioned(partitions, ""));
     this.cluster = world.cluster;
   }
 
@@ -69,7 +68,7 @@ class LostOffsetsTest {
   private Offset store(String id, String event) {
     world.store(id, TAG, event);
     List<EventEnvelope> all = after(noOffset());
-    return all.get(all.size() - 1).offset();
+    return hasTimestamps ? TimestampOffsets.after(all) : all.get(all.size() - 1).offset();
   }
 
   private JournalQueryException refusalOf(Offset offset) {

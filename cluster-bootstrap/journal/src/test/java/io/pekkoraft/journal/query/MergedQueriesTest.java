@@ -28,12 +28,9 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,7 +40,6 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
-import org.apache.pekko.persistence.query.TimestampOffset;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.Handler;
@@ -61,8 +57,7 @@ class MergedQueriesTest {
   private static final Partitioning FOUR = new Partitioning("journal", 4);
   private static final String TAG = "all";
 
-  private final QueryCluster world =
-      new QueryCluster(QueryCluster.partitioned(4, "pekko-raft.journal.query.offsets = timestamp"));
+  private final QueryCluster world = new QueryCluster(QueryCluster.partitioned(4, ""));
   private final ApplicationCluster cluster = world.cluster;
   private final RaftReadJournal journal = world.journal("b");
 
@@ -130,21 +125,19 @@ class MergedQueriesTest {
   }
 
   @Test
-  void a_timestamp_offset_tells_apart_the_events_of_one_microsecond() {
+  void a_stored_timestamp_offset_tells_apart_the_events_of_one_microsecond() {
     storeAhead(0, "ahead");
-    Offset offset = current(noOffset()).get(0).offset();
+    assertThat(current(noOffset())).hasSize(1); // The query advances the clocks of all partitions.
     IntStream.range(0, 3).forEach(partition -> storeElsewhere(partition, "event " + partition));
+    List<EventEnvelope> all = current(noOffset());
+    assertThat(
+            all.subList(1, 4).stream().map(it -> TimestampOffsets.timeOf(it.offset())).distinct())
+        .hasSize(1);
 
-    Set<Instant> times = new HashSet<>();
-    for (int i = 0; i < 3; i++) {
-      List<EventEnvelope> rest = world.all("a", world.journal("a").currentEventsByTag(TAG, offset));
-      assertThat(rest).hasSize(3 - i);
-      assertThat(rest.get(0).event()).isEqualTo("event " + i);
-      offset = rest.get(0).offset();
-      times.add(((TimestampOffset) offset).timestamp());
+    for (int handled = 1; handled <= 4; handled++) {
+      assertThat(current(TimestampOffsets.after(all.subList(0, handled))))
+          .isEqualTo(all.subList(handled, 4));
     }
-    assertThat(times).hasSize(1);
-    assertThat(current(offset)).isEmpty();
   }
 
   @Test
@@ -192,7 +185,7 @@ class MergedQueriesTest {
               reads.add(client);
               return client.events(StampSelection.tag(TAG), after, upTo, max, consistency);
             });
-    QuerySettings settings = new QuerySettings(OffsetFormat.SEQUENCE, 3, 2, Duration.ZERO);
+    QuerySettings settings = new QuerySettings(3, 2, Duration.ZERO);
     JournalPages pages = new JournalPages(clients, settings, system.executionContext());
 
     world.all("b", pages.byStamps(query, 0, 511, StampedEvent::stamp, QueryMode.LIVE).take(27));

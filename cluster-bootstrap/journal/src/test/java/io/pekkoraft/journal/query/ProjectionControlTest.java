@@ -400,18 +400,8 @@ class ProjectionControlTest {
     assertThat(world.refusal("a", admin -> admin.pause("p", "k"))).contains("Check its name");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"sequence", "timestamp"})
-  void a_skip_leaves_out_the_remaining_parts_of_an_event_that_an_adapter_has_split(String offsets) {
-    cluster.crash("b");
-    cluster.configure(
-        "b",
-        """
-        pekko-raft.node { id = "", data-dir = "", members = [{ id = a, host = a, port = 2551 }] }
-        pekko-raft.journal.query.offsets = %s
-        """
-            .formatted(offsets));
-    cluster.start("b");
+  @Test
+  void a_skip_leaves_out_the_remaining_parts_of_an_event_that_an_adapter_has_split() {
     world.store(
         "Cart|1",
         "t",

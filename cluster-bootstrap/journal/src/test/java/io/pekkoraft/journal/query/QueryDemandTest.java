@@ -44,7 +44,7 @@ class QueryDemandTest {
   private final List<CompletableFuture<?>> reads = new ArrayList<>();
   private final List<CompletableFuture<?>> waits = new ArrayList<>();
   private final JournalClient client = recording(QueryCluster.client(cluster.system("a")));
-  private final QuerySettings settings = new QuerySettings(OffsetFormat.SEQUENCE, 3, 2, PAUSE);
+  private final QuerySettings settings = new QuerySettings(3, 2, PAUSE);
   private final ReadSlots slots =
       new ReadSlots(settings.concurrentReads(), cluster.system("a").executionContext());
   private SharedKillSwitch cancellation = KillSwitches.shared("cancellation");

@@ -142,9 +142,7 @@ class QueryFaultsTest {
 
   private void runWithFaults(long seed, Duration duration) {
     ApplicationTestKit kit =
-        QueryCluster.configured(ApplicationTestKit.ofGuardian(this::process))
-            .config("c", "pekko-raft.journal.query.offsets = timestamp")
-            .seed(seed);
+        QueryCluster.configured(ApplicationTestKit.ofGuardian(this::process)).seed(seed);
     try (QueryCluster world = new QueryCluster(kit)) {
       ApplicationCluster cluster = world.cluster;
       isWriting = true;
@@ -172,8 +170,8 @@ class QueryFaultsTest {
             .isEqualTo(LongStream.rangeClosed(1, own.size()).boxed().toList());
       }
       for (int i = 0; i < events.size(); i++) {
-        // Node a uses sequence offsets, and node c uses timestamps.
-        Offset offset = delivered.getOrDefault(i % 3 == 0 ? "c" : "a", List.of()).get(i).offset();
+        Offset offset =
+            i % 3 == 0 ? TimestampOffsets.after(stored.subList(0, i + 1)) : stored.get(i).offset();
         var resumed = journal.currentEventsBySlices("Writer", 0, 1023, offset).take(3);
         assertThat(world.all("a", resumed.map(envelope -> envelope.event())))
             .isEqualTo(events.subList(i + 1, Math.min(i + 4, events.size())));

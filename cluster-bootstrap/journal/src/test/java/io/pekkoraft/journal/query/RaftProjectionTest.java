@@ -45,10 +45,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/**
- * Tests projections that store their offsets in the journal. The process c uses timestamps as
- * offsets.
- */
+/** Tests projections that store their offsets in the journal. */
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("pekko-internals")
@@ -57,9 +54,7 @@ class RaftProjectionTest {
   private static final Duration BACKOFF = Duration.ofMillis(100);
   private static final CompletionStage<Done> DONE = completedFuture(Done.getInstance());
 
-  private final QueryCluster world =
-      new QueryCluster(
-          QueryCluster.kit().config("c", "pekko-raft.journal.query.offsets = timestamp"));
+  private final QueryCluster world = new QueryCluster(QueryCluster.kit());
   private final ApplicationCluster cluster = world.cluster;
   private int spawned;
 

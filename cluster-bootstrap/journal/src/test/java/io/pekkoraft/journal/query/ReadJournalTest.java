@@ -31,7 +31,6 @@ import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.Sequence;
-import org.apache.pekko.persistence.query.TimestampOffset;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.stream.javadsl.Source;
@@ -42,9 +41,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import scala.Option;
 
-/**
- * Tests all queries on a healthy journal. Node c uses timestamp offsets, and node d has no member.
- */
+/** Tests all queries on a healthy journal. Node d has no member. */
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("pekko-internals")
@@ -87,7 +84,7 @@ class ReadJournalTest {
                       .formatted(Words.class.getName()))
               .config("a", LISTED)
               .config("b", LISTED)
-              .config("c", LISTED + "pekko-raft.journal.query.offsets = timestamp")
+              .config("c", LISTED)
               .config("d", LISTED + "pekko-raft.node { id = \"\", data-dir = \"\" }"));
   private final RaftReadJournal journal = world.journal("a");
 
@@ -194,7 +191,7 @@ class ReadJournalTest {
     assertThat(loaded.getEventMetaData()).contains("meta");
     assertThat(loaded.timestamp()).isEqualTo(7);
     assertThat(world.find("c", system -> timed.timestampOf("Single|1", 1)))
-        .contains(((TimestampOffset) loaded.offset()).timestamp());
+        .contains(TimestampOffsets.timeOf(loaded.offset()));
     assertThat(world.find("c", system -> timed.timestampOf("Single|1", 2))).isEmpty();
     assertThat(world.failureOf(world.cluster.on("c", system -> timed.loadEnvelope("Single|1", 0))))
         .isInstanceOf(NoSuchElementException.class);
@@ -206,14 +203,11 @@ class ReadJournalTest {
         List.of("one", "two three four", "", "five").stream().map(world::serialize).toList();
     world.store("split", "split", "words", null, stored);
     List<Object> all = List.of("one", "two", "three", "four", "five");
-    for (String at : List.of("a", "c")) {
-      List<EventEnvelope> envelopes =
-          world.all(at, world.journal(at).currentEventsByTag("split", noOffset()));
-      assertThat(envelopes).extracting(EventEnvelope::event).isEqualTo(all);
-      assertThat(envelopes)
-          .map(envelope -> events("a", journal.currentEventsByTag("split", envelope.offset())))
-          .isEqualTo(IntStream.of(1, 1, 1, 4, 5).mapToObj(from -> all.subList(from, 5)).toList());
-    }
+    List<EventEnvelope> envelopes = world.all("a", journal.currentEventsByTag("split", noOffset()));
+    assertThat(envelopes).extracting(EventEnvelope::event).isEqualTo(all);
+    assertThat(envelopes)
+        .map(envelope -> events("a", journal.currentEventsByTag("split", envelope.offset())))
+        .isEqualTo(IntStream.of(1, 1, 1, 4, 5).mapToObj(from -> all.subList(from, 5)).toList());
     assertThat(world.failureOf(world.cluster.on("a", system -> journal.loadEnvelope("split", 2))))
         .hasMessageContaining("makes 3 events");
   }
