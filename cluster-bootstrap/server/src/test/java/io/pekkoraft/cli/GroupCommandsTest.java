@@ -10,6 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the commands that inspect and change a group. The commands are given the address of the
@@ -150,9 +152,11 @@ class GroupCommandsTest {
     assertThat(raft("remove c").done()).endsWith("c is no member any more\n");
   }
 
-  @Test
-  void a_change_is_retried_at_the_named_node_if_the_leader_answers_forbidden() {
-    nodes.on("a POST /members", problem(403, "Forbidden", "no"));
+  @ParameterizedTest
+  @CsvSource({"401, Unauthorized", "403, Forbidden"})
+  void a_change_is_retried_at_the_named_node_if_the_leader_refuses_the_client(
+      int status, String outcome) {
+    nodes.on("a POST /members", problem(status, outcome, "no"));
     nodes.on("b POST /members", "200 {'members':[{'id':'d','address':'x'}]}");
     assertThat(raft("--learner add d").done()).isEqualTo("d learns\n");
     assertThat(nodes.requests("POST"))

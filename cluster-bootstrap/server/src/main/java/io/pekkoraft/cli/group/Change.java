@@ -223,10 +223,11 @@ final class Change {
           return true;
         } catch (RequestFailedException failed) {
           failure = explained(failed, node).after(failure);
-          // Try the next member if this one did not answer, or if it forbids requests from other
-          // machines. A member that runs on this machine accepts the request and forwards it to the
-          // leader.
-          if (!failed.is("Forbidden") && !failed.is(RequestFailedException.NO_ANSWER)) {
+          // Try the next member if this one did not answer, or refuses this client. Without
+          // configured credentials, only a member on this machine accepts the request, and it
+          // forwards the request to the leader.
+          boolean refusesClient = failed.is("Unauthorized") || failed.is("Forbidden");
+          if (!refusesClient && !failed.is(RequestFailedException.NO_ANSWER)) {
             break;
           }
         }
