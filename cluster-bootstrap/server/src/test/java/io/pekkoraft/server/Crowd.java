@@ -45,6 +45,7 @@ final class Crowd {
   final Map<Integer, AtomicLong> statuses = new ConcurrentSkipListMap<>();
 
   private final List<Integer> ports;
+  private final Map<Integer, String> tokens;
   private final CountDownLatch end = new CountDownLatch(1);
 
   /** An HTTP response. The status is 0 if no response arrived. */
@@ -56,9 +57,11 @@ final class Crowd {
 
   /**
    * @param ports the HTTP ports of local nodes; the first gets most of the requests
+   * @param tokens the nodes' tokens for administrators, by port
    */
-  Crowd(List<Integer> ports) {
+  Crowd(List<Integer> ports, Map<Integer, String> tokens) {
     this.ports = ports;
+    this.tokens = tokens;
   }
 
   /**
@@ -265,8 +268,10 @@ final class Crowd {
                   "/map/m/big/0",
                   "/kv-local/big/1",
                   "/backup"));
+      Socket socket = hold();
+      String headers = "Host: localhost\r\nAuthorization: Bearer " + tokens.get(socket.getPort());
       // Pipelines several requests, so that the responses overflow the socket buffers.
-      send(hold(), ("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n").repeat(8));
+      send(socket, ("GET " + path + " HTTP/1.1\r\n" + headers + "\r\n\r\n").repeat(8));
       closeAllBut(HELD_SOCKETS / 2);
       pause(200);
     }

@@ -3,6 +3,7 @@ package io.pekkoraft.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.Main;
+import io.pekkoraft.server.http.security.TokenFile;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
@@ -13,7 +14,9 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -94,7 +97,11 @@ class DemandingClientsIT {
         nodes.add(start(id, members, heap, directory));
       }
       httpPorts.forEach(port -> await(port, "PUT /kv/first", 204, directory));
-      Crowd crowd = new Crowd(httpPorts);
+      Map<Integer, String> tokens = new HashMap<>();
+      for (int i = 0; i < IDS.size(); i++) {
+        tokens.put(httpPorts.get(i), TokenFile.read(directory.resolve(IDS.get(i) + "/http-token")));
+      }
+      Crowd crowd = new Crowd(httpPorts, tokens);
       crowd.run(
           TIME,
           CompletableFuture.anyOf(
