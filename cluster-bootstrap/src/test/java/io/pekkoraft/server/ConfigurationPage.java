@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * <p>A line {@code ## Title} starts a section, and the lines before a file's first section are left
  * out. A comment describes the settings that follow it, up to the next empty line or comment. A
  * comment with no setting after it is the introduction to its section. Comments are Markdown, in
- * which indented lines are code and the names of pages become links.
+ * which indented lines are code and the names of pages become links. A line that lets a variable
+ * override a setting is left out, because the comment names the variable.
  */
 final class ConfigurationPage {
   private static final Pattern SETTING = Pattern.compile("(\\S+) = (.*)");
@@ -47,7 +48,7 @@ final class ConfigurationPage {
         blocks.addLast(line.replaceFirst(" *=? *\\{", ""));
       } else if (line.equals("}")) {
         blocks.removeLast();
-      } else if (setting.matches() && !comment.isEmpty()) {
+      } else if (setting.matches() && !comment.isEmpty() && !line.contains("= ${?")) {
         String path = String.join(".", blocks) + "." + setting.group(1);
         described.add(path);
         settings.add("`" + path + " = " + setting.group(2) + "`");

@@ -96,6 +96,7 @@ final class RemoteClientActor {
 
   private final ActorRef<Object> self;
   private final Clients clients;
+  private final Transport transport;
   private final RequestQueue queue;
   private final Supplier<? extends CompletionStage<Set<String>>> candidates;
   private final Listener listener;
@@ -131,6 +132,7 @@ final class RemoteClientActor {
       Listener listener) {
     this.self = self;
     this.clients = Clients.of(system);
+    this.transport = Transport.of(system);
     this.queue = queue;
     this.candidates = candidates;
     this.listener = listener;
@@ -337,6 +339,10 @@ final class RemoteClientActor {
   private void poll(RemoteMember contact) {
     if (++contact.missedPolls == POLLS_UNTIL_LOST) {
       lose(contact, "does not answer");
+    }
+    String mismatch = contact.hasAnswered ? "" : transport.describeMismatch(contact.process);
+    if (!mismatch.isEmpty()) {
+      group.lost(contact, mismatch);
     }
     group.poll(contact);
   }

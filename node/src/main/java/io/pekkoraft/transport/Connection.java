@@ -43,7 +43,10 @@ public interface Connection {
     /** The remote host has refused the connection. {@link #closed} follows. */
     default void refused() {}
 
-    /** The connection is ready, including the TLS handshake if TLS is enabled. */
+    /**
+     * The connection is ready, including the TLS handshake if TLS is enabled. A listener that
+     * accepts plain text beside TLS gets the first frame of such a connection without this event.
+     */
     void opened();
 
     /** Part of a frame has arrived. */

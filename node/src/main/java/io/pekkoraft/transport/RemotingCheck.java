@@ -2,6 +2,7 @@ package io.pekkoraft.transport;
 
 import com.typesafe.config.Config;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.transport.tls.OpenRemoting;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +38,11 @@ public final class RemotingCheck {
   private RemotingCheck() {}
 
   /**
-   * @throws IllegalStateException if remoting is enabled and compresses actor references
+   * @throws IllegalStateException if remoting is enabled and compresses actor references, or if
+   *     {@link OpenRemoting} refuses it
    */
   public static void check(ActorSystem<?> system) {
+    OpenRemoting.check(system);
     Config config = system.settings().config();
     if (isRemote(config) && !config.getString(KEY).equalsIgnoreCase("off")) {
       throw new IllegalStateException(

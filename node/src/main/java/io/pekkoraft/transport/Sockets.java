@@ -3,6 +3,7 @@ package io.pekkoraft.transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -80,7 +81,7 @@ public final class Sockets implements Connections {
 
   private void addTls(Channel channel, Tls tls, Function<Connection, Connection.Listener> listen) {
     InetSocketAddress here = (InetSocketAddress) channel.localAddress();
-    Tls.End end;
+    ChannelHandler end;
     try {
       end = tls.server(here.getHostString(), here.getPort());
     } catch (RuntimeException failure) {
@@ -100,7 +101,8 @@ public final class Sockets implements Connections {
   public Connection connect(String host, int port, Connection.Listener listener) {
     NioSocketChannel channel = new NioSocketChannel();
     channel.config().setTcpNoDelay(true).setConnectTimeoutMillis(connectTimeoutMillis);
-    Socket socket = new Socket(channel, tls != null, connection -> listener);
+    Socket socket =
+        new Socket(channel, tls != null && !tls.sendsPlainText(), connection -> listener);
     ChannelFuture unused = loop.register(channel);
     blocking.execute(() -> lookUpAndConnect(host, port, channel, socket));
     return socket;
@@ -114,7 +116,7 @@ public final class Sockets implements Connections {
       loop.execute(() -> socket.fail("cannot resolve the host " + host));
       return;
     }
-    if (tls != null) {
+    if (tls != null && !tls.sendsPlainText()) {
       try {
         channel.pipeline().addFirst(tls.client(host, port));
       } catch (RuntimeException failure) {

@@ -140,8 +140,8 @@ public interface Transport {
   long dropped(Drop why);
 
   /**
-   * Seconds until the certificate that this process shows to others expires. NaN without TLS, and
-   * before the transport is open.
+   * Seconds until the certificate that this process shows to others expires. NaN without key
+   * stores, and before the transport is open.
    */
   double certificateSecondsLeft();
 
@@ -149,6 +149,12 @@ public interface Transport {
    * Returns a human-readable explanation of how messages reach the process at this Artery address.
    */
   String describe(String process);
+
+  /**
+   * Says how the secret of the process at this Artery address differs from this process's, and what
+   * to do, in words that follow its name. Returns an empty string if no difference is known.
+   */
+  String describeMismatch(String process);
 
   /**
    * Describes the Artery quarantine between this process and the given one, and says how to end it.

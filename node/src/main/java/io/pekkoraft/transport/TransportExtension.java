@@ -14,6 +14,8 @@ import io.pekkoraft.transport.artery.ShutdownLimit;
 import io.pekkoraft.transport.dns.HostResolver;
 import io.pekkoraft.transport.loop.Loop;
 import io.pekkoraft.transport.tls.CertificateExpiry;
+import io.pekkoraft.transport.tls.OpenRemoting;
+import io.pekkoraft.transport.tls.SecretProbe;
 import io.pekkoraft.transport.tls.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,6 +80,7 @@ final class TransportExtension implements Transport, Extension {
 
   private volatile @Nullable Opened opened;
   private volatile @Nullable CertificateExpiry expiry;
+  private volatile @Nullable Mismatches mismatches;
 
   /** Whether the actors for Artery run. They outlast an attempt to open that cannot bind a port. */
   private boolean usesArtery;
@@ -112,9 +115,12 @@ final class TransportExtension implements Transport, Extension {
       Config config = system.settings().config().getConfig("pekko-raft");
       boolean isWanted = own.host().isDefined() && config.getBoolean("lane.enabled");
       ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
-      SSLEngineProvider engines = own.host().isDefined() ? Tls.provider(classic) : null;
-      if (engines != null && expiry == null) {
+      SSLEngineProvider engines = Tls.provider(classic);
+      if (engines != null && Tls.usesKeyStores(system.settings().config()) && expiry == null) {
         expiry = Tls.watchExpiry(classic, engines);
+      }
+      if (OpenRemoting.listens(classic)) {
+        mismatches = new Mismatches(system, new SecretProbe(engines), world::monotonicNanos);
       }
       if (own.host().isDefined() && !usesArtery) {
         startOnArtery(config);
@@ -334,6 +340,10 @@ final class TransportExtension implements Transport, Extension {
     @Override
     public void reached(String process) {
       quarantines.forget(process);
+      Mismatches known = mismatches;
+      if (known != null) {
+        known.reached(process);
+      }
       problems.clear(process);
     }
 
@@ -421,12 +431,22 @@ final class TransportExtension implements Transport, Extension {
     if (process.equals(own.toString())) {
       return "this process";
     }
+    String mismatch = describeMismatch(process);
+    if (!mismatch.isEmpty()) {
+      return "nothing: it " + mismatch;
+    }
     String problem = problems.describe(process);
     return isConnected(process)
         ? "a connection"
         : tcp() == null
             ? "Artery: pekko-raft.lane.enabled is off"
             : "Artery: " + (problem.isEmpty() ? "there is no connection now" : problem);
+  }
+
+  @Override
+  public String describeMismatch(String process) {
+    Mismatches known = mismatches;
+    return known == null ? "" : known.describe(process);
   }
 
   @Override
@@ -454,14 +474,22 @@ final class TransportExtension implements Transport, Extension {
   }
 
   private Recipient byArtery(String process, String actor) {
-    return new ArteryActor(
-        OverArtery.recipient(system, process + "/system/" + actor),
-        part -> OverArtery.recipient(system, process + "/system/" + PartsActor.NAME).tell(part),
-        system.settings().config(),
-        messages,
-        own.toString(),
-        actor,
-        numbers::incrementAndGet);
+    Recipient artery =
+        new ArteryActor(
+            OverArtery.recipient(system, process + "/system/" + actor),
+            part -> OverArtery.recipient(system, process + "/system/" + PartsActor.NAME).tell(part),
+            system.settings().config(),
+            messages,
+            own.toString(),
+            actor,
+            numbers::incrementAndGet);
+    Mismatches watch = mismatches;
+    return watch == null
+        ? artery
+        : message -> {
+          artery.tell(message);
+          watch.sent(process);
+        };
   }
 
   /** A remote actor that is reached over a direct connection if possible, otherwise over Artery. */

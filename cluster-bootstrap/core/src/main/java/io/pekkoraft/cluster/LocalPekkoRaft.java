@@ -20,7 +20,6 @@ import io.pekkoraft.cluster.config.CoreLibraries;
 import io.pekkoraft.cluster.config.Development;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
-import io.pekkoraft.cluster.config.OpenRemoting;
 import io.pekkoraft.cluster.config.OwnAddress;
 import io.pekkoraft.cluster.config.RemotingRequirements;
 import io.pekkoraft.cluster.directory.AddressFile;
@@ -170,7 +169,6 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     OwnAddress address = OwnAddress.of(system);
     address.requireConfigured(configuration);
     RemotingRequirements.check(system, configuration);
-    OpenRemoting.warn(system);
     CoordinatorLeaseCheck.warn(config);
     DataDirectory data = open(system, configuration);
     if (data != null) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.transport.tls.Tls;
 import java.io.NotSerializableException;
 import java.util.HashSet;
 import java.util.Set;
@@ -113,7 +114,10 @@ public final class RemotingLogger extends Slf4jLogger {
   private Logging.@Nullable LogEvent filter(Logging.Warning warning) {
     String message = String.valueOf(warning.message());
     Matcher noTrust = NO_TRUST.matcher(message);
-    if (noTrust.matches() && reported.size() < MAX_REPORTED && reported.add(noTrust.group("to"))) {
+    if (noTrust.matches()
+        && Tls.usesKeyStores(context().system().settings().config())
+        && reported.size() < MAX_REPORTED
+        && reported.add(noTrust.group("to"))) {
       LOG.warn(
           "no TLS connection to {}: {}. Each process has to trust the authority that has signed the"
               + " other's certificate, which must not have expired (docs/operations/secure.md).",

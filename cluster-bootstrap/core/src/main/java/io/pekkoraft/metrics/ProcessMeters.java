@@ -16,6 +16,7 @@ import io.pekkoraft.downing.actor.ClusterIncidents;
 import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.transport.Transport;
+import io.pekkoraft.transport.tls.Tls;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -35,7 +36,7 @@ public final class ProcessMeters {
         .description("Always 1; the tag is the version of pekko-raft")
         .tag("version", ProductVersion.get())
         .register(registry);
-    if (system.settings().config().getString("pekko.remote.artery.transport").equals("tls-tcp")) {
+    if (Tls.usesKeyStores(system.settings().config())) {
       certificate(registry, "members", Transport.of(system)::certificateSecondsLeft);
     }
     String cluster = system.settings().config().getString("pekko-raft.node.cluster");

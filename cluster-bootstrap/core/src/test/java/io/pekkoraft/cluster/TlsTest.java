@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -103,6 +104,20 @@ class TlsTest {
 
       systems.kill("c");
       Systems.count(start(systems, "c", "c"), "with c again");
+    }
+  }
+
+  @Test
+  void tls_that_demands_no_certificate_is_refused_where_other_machines_can_reach_it() {
+    String settings =
+        CONFIGURATIONS.get("a")
+            + """
+            pekko.remote.artery.ssl.config-ssl-engine.require-mutual-authentication = off
+            pekko-raft.lane.bind-host = 0.0.0.0
+            """;
+    try (Systems systems = new Systems(temp, "a")) {
+      assertThatThrownBy(() -> PekkoRaft.get(systems.start("a", settings)))
+          .hasMessageContaining("require-mutual-authentication = on");
     }
   }
 

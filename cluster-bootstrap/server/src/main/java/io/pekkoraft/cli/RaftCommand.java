@@ -18,6 +18,7 @@ import io.pekkoraft.cli.load.LoadCommand;
 import io.pekkoraft.cli.offline.LogCommand;
 import io.pekkoraft.cli.offline.RecoverCommand;
 import io.pekkoraft.cli.offline.RestoreCommand;
+import io.pekkoraft.cli.offline.SecretCommand;
 import io.pekkoraft.cli.store.DeleteCommand;
 import io.pekkoraft.cli.store.GetCommand;
 import io.pekkoraft.cli.store.ListCommand;
@@ -45,6 +46,8 @@ import picocli.CommandLine.HelpCommand;
           + " done or outcome unknown (the message says which), 2 usage error.",
       "",
       "  PEKKO_RAFT_TOOL_NODES         the default for --node",
+      "  PEKKO_RAFT_SECRET             for --member: the group's secret",
+      "  PEKKO_RAFT_SECRET_FILE        or a file with it",
       "  PEKKO_RAFT_HTTP_TOKEN_FILE    a file with the token",
       "  PEKKO_RAFT_TOOL_AUTHORITIES   for HTTPS: a PEM file with the authorities to trust",
       "  PEKKO_RAFT_TOOL_CERTIFICATE   for HTTPS: a PEM file with a client certificate",
@@ -64,6 +67,7 @@ import picocli.CommandLine.HelpCommand;
       WatchCommand.class,
       LockCommand.class,
       LoadCommand.class,
+      SecretCommand.class,
       InitCommand.class,
       HealthCommand.class,
       StatusCommand.class,

@@ -17,6 +17,7 @@ import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.server.http.limits.HeapShares;
 import io.pekkoraft.server.http.limits.KeySettings;
 import io.pekkoraft.server.kv.KeyValueCommand;
+import io.pekkoraft.transport.tls.SharedSecretTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -48,7 +49,9 @@ final class ConfigurationLoader {
       Config variables = Environment.read(environment);
       Config written = file == null ? ConfigFactory.empty() : ConfigurationFile.read(file);
       ServerConfiguration configuration =
-          load(ConfigFactory.systemProperties().withFallback(variables).withFallback(written));
+          load(
+              ConfigFactory.systemProperties().withFallback(variables).withFallback(written),
+              environment);
       ProtectionSettings.refuseEmptied(configuration.all(), List.of(variables, written));
       ProtectionSettings.refuseMisplaced(configuration.all());
       ConfigurationFile.warnOfUnknownSections(written);
@@ -62,6 +65,10 @@ final class ConfigurationLoader {
    * @param given settings that override the packaged defaults
    */
   static ServerConfiguration load(Config given) {
+    return load(given, Map.of());
+  }
+
+  private static ServerConfiguration load(Config given, Map<String, String> environment) {
     try {
       Config all =
           given
@@ -69,9 +76,17 @@ final class ConfigurationLoader {
               .withFallback(ConfigFactory.parseResources("pekko-raft-node.conf"))
               .withFallback(ConfigFactory.defaultReferenceUnresolved())
               .resolve();
-      return new ConfigurationLoader(all).read();
+      return new ConfigurationLoader(withSecret(all, environment)).read();
     } catch (ConfigException e) {
       throw wrong(e);
+    }
+  }
+
+  private static Config withSecret(Config all, Map<String, String> environment) {
+    try {
+      return SharedSecretTls.selectIfGiven(all, environment);
+    } catch (IllegalStateException unusable) {
+      throw OperatorException.configuration(unusable.getMessage() + ".");
     }
   }
 

@@ -1,7 +1,9 @@
 package io.pekkoraft.server;
 
+import com.typesafe.config.ConfigException;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.transport.tls.OpenRemoting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -72,12 +74,24 @@ public final class Server {
       logVersion();
       ServerConfiguration configuration =
           ConfigurationLoader.load(file(options, System.getenv()), System.getenv());
+      refuseOpenRemoting(configuration);
       started.complete(Optional.of(RunningNode.start(configuration, this::reportFailure)));
       if (configuration.stopWhenStdinEnds()) {
         stopAtEndOf(System.in);
       }
     } finally {
       started.complete(Optional.empty());
+    }
+  }
+
+  /** The library checks this too, but only after the actor system has opened its port. */
+  private static void refuseOpenRemoting(ServerConfiguration configuration) {
+    try {
+      OpenRemoting.check(configuration.all(), System.getenv());
+    } catch (IllegalStateException open) {
+      throw OperatorException.configuration(open.getMessage() + ".");
+    } catch (ConfigException wrong) {
+      throw OperatorException.configuration("configuration: " + wrong.getMessage());
     }
   }
 

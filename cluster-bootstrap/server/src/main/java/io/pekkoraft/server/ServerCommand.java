@@ -25,6 +25,7 @@ import picocli.CommandLine.ParameterException;
       "  PEKKO_RAFT_NODE_ID, PEKKO_RAFT_DATA_DIR, PEKKO_RAFT_CLUSTER, PEKKO_RAFT_GROUP",
       "  PEKKO_RAFT_MEMBERS=a@host:2551/8081,b@host:2552/8082  (a witness ends in /witness)",
       "  PEKKO_RAFT_BIND_HOST, PEKKO_RAFT_HTTP_HOST, PEKKO_RAFT_HTTP_PORT",
+      "  PEKKO_RAFT_SECRET or PEKKO_RAFT_SECRET_FILE  the group's secret; raft secret prints one",
       "  PEKKO_RAFT_JOIN=true                  join a group that exists",
       "  PEKKO_RAFT_LEARNER=true               join without voting",
       "  PEKKO_RAFT_WITNESS=true               vote, and keep no data",

@@ -1,5 +1,10 @@
 package io.pekkoraft.transport.tls;
 
+import com.typesafe.config.Config;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.security.cert.Certificate;
@@ -37,7 +42,7 @@ import scala.reflect.ClassTag;
 public final class Tls {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
   private static final String TRANSPORT = "pekko.remote.artery.transport";
-  private static final String PROVIDER = "pekko.remote.artery.ssl.ssl-engine-provider";
+  static final String PROVIDER = "pekko.remote.artery.ssl.ssl-engine-provider";
 
   private static final int MAX_LOGGED_CAUSES = 10;
 
@@ -56,6 +61,20 @@ public final class Tls {
     this.handshakeTimeoutNanos = handshakeTimeoutNanos;
   }
 
+  static boolean isEnabled(Config config) {
+    return config.getBoolean("pekko.remote.artery.enabled")
+        && config.getString(TRANSPORT).equalsIgnoreCase("tls-tcp");
+  }
+
+  /** Returns whether Artery has TLS with certificates that an operator provides, and renews. */
+  public static boolean usesKeyStores(Config config) {
+    return isEnabled(config) && !SharedSecretTls.isSelected(config);
+  }
+
+  static PlainText plainText(SSLEngineProvider provider) {
+    return provider instanceof SharedSecretTls secret ? secret.plainText() : PlainText.REFUSE;
+  }
+
   /**
    * Returns Artery's provider, or null if Artery does not use TLS. Blocks.
    *
@@ -63,7 +82,7 @@ public final class Tls {
    *     startup
    */
   public static @Nullable SSLEngineProvider provider(ExtendedActorSystem system) {
-    if (!system.settings().config().getString(TRANSPORT).equals("tls-tcp")) {
+    if (!OpenRemoting.listens(system) || !isEnabled(system.settings().config())) {
       return null;
     }
     try {
@@ -114,16 +133,43 @@ public final class Tls {
         .get();
   }
 
+  /** Returns whether outgoing connections do without TLS. */
+  public boolean sendsPlainText() {
+    return plainText(provider).isSent();
+  }
+
   /** Creates the handler for an outgoing connection. Blocks. */
   public End client(String host, int port) {
     return new End(provider.createClientSSLEngine(host, port), host, true);
   }
 
   /** Creates the handler for a connection accepted at the given local address. Blocks. */
-  public End server(String host, int port) {
-    SSLEngine engine = provider.createServerSSLEngine(host, port);
+  public ChannelHandler server(String host, int port) {
+    SSLEngine engine =
+        provider instanceof SharedSecretTls secret
+            ? secret.engine(false)
+            : provider.createServerSSLEngine(host, port);
     engine.setNeedClientAuth(true);
-    return new End(engine, host, false);
+    End end = new End(engine, host, false);
+    return plainText(provider).isAccepted() ? new FirstByte(end) : end;
+  }
+
+  /** Gives way to the TLS handler if the first byte begins TLS, and otherwise just goes. */
+  private static final class FirstByte extends ByteToMessageDecoder {
+    private final End end;
+
+    FirstByte(End end) {
+      this.end = end;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+      if (PlainText.beginsTls(in.getByte(in.readerIndex()))) {
+        context.pipeline().replace(this, null, end);
+      } else {
+        context.pipeline().remove(this);
+      }
+    }
   }
 
   /** The TLS handler at one end of a connection. */
@@ -154,7 +200,8 @@ public final class Tls {
      */
     public void logHandshakeFailure(Throwable refusal) {
       String cause = String.valueOf(refusal.getMessage());
-      if (isCertificateFailure(refusal)
+      if (!(provider instanceof SharedSecretTls) // a SecretProbe says more
+          && isCertificateFailure(refusal)
           && loggedCauses.size() < MAX_LOGGED_CAUSES
           && loggedCauses.add(cause)) {
         LOG.warn(
@@ -171,6 +218,9 @@ public final class Tls {
      * null if it is acceptable.
      */
     public @Nullable String objection(String process) {
+      if (provider instanceof SharedSecretTls) {
+        return null; // a secret does not tell its holders apart
+      }
       SSLSession session = engine().getSession();
       try {
         CertificateNames other = names(session.getPeerCertificates());

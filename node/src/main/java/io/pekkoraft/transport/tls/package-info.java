@@ -1,7 +1,8 @@
 /**
- * Secures the members' connections with TLS, using Artery's keys. This package also reloads key
- * stores, checks host names and monitors the expiry of certificates. Start at {@link
- * io.pekkoraft.transport.tls.Tls}.
+ * Secures the members' connections with TLS, using Artery's keys. This package also makes keys from
+ * a secret, refuses open remoting, reloads key stores, checks host names and monitors the expiry of
+ * certificates. Start at {@link io.pekkoraft.transport.tls.Tls} and {@link
+ * io.pekkoraft.transport.tls.SharedSecretTls}.
  */
 @InternalApi
 @NullMarked

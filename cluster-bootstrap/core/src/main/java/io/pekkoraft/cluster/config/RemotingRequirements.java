@@ -2,10 +2,11 @@ package io.pekkoraft.cluster.config;
 
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.transport.RemotingCheck;
+import io.pekkoraft.transport.tls.OpenRemoting;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses Artery settings that would make members lose messages. */
+/** Refuses Artery settings that would let strangers in, or make members lose messages. */
 public final class RemotingRequirements {
   private RemotingRequirements() {}
 
@@ -15,6 +16,11 @@ public final class RemotingRequirements {
    * @throws OperatorException if a setting is unsuitable; the message names its key
    */
   public static void check(ActorSystem<?> system, NodeConfiguration configuration) {
+    try {
+      OpenRemoting.check(system);
+    } catch (IllegalStateException open) {
+      throw OperatorException.configuration(open.getMessage() + ".");
+    }
     if (configuration.self() != null) {
       try {
         RemotingCheck.check(system);

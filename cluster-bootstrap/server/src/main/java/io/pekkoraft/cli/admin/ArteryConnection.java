@@ -8,6 +8,7 @@ import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.observe.GroupsSummary;
+import io.pekkoraft.transport.tls.SecretProbe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -43,6 +45,9 @@ public final class ArteryConnection implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
+
+  /** After this time without an answer, the member's secret is compared with the tool's. */
+  private static final Duration SILENCE = Duration.ofSeconds(1);
 
   /** The actor system name that {@code run-cluster} and the server use. */
   private static final String DEFAULT_SYSTEM = "pekko-raft";
@@ -286,6 +291,8 @@ public final class ArteryConnection implements AutoCloseable {
                     first.completeExceptionally(failure);
                   }
                 });
+    CompletableFuture.delayedExecutor(SILENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> failIfSecretsDiffer(process, first));
     var unusedName = questions.presented().thenAccept(first::complete);
     var unusedIdentity =
         Patterns.ask(
@@ -304,6 +311,14 @@ public final class ArteryConnection implements AutoCloseable {
                   }
                 });
     return first;
+  }
+
+  private void failIfSecretsDiffer(String process, CompletableFuture<?> answer) {
+    String mismatch =
+        answer.isDone() ? "" : SecretProbe.of(system).mismatch(AddressFromURIString.parse(process));
+    if (!mismatch.isEmpty()) {
+      answer.completeExceptionally(notFound("the member at " + hostAndPort + " " + mismatch));
+    }
   }
 
   private <T> T await(CompletableFuture<T> answer) {
@@ -329,7 +344,9 @@ public final class ArteryConnection implements AutoCloseable {
     return "no member of pekko-raft answers at "
         + hostAndPort
         + ". Check that this is the member's Artery port, and that the member can connect back to"
-        + " this machine. If the member uses TLS or the protocol name akka, give its configuration:"
+        + " this machine. Give this command the member's PEKKO_RAFT_SECRET and"
+        + " PEKKO_RAFT_PLAIN_TEXT, if it has them. If the member uses key stores or the protocol"
+        + " name akka, give its configuration:"
         + " --config FILE. You may also have to give the name of its actor system: --member NAME@"
         + hostAndPort;
   }

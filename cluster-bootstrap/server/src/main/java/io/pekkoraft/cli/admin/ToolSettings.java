@@ -6,6 +6,8 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import io.pekkoraft.server.ConfigurationFile;
 import io.pekkoraft.transport.Transport;
+import io.pekkoraft.transport.tls.OpenRemoting;
+import io.pekkoraft.transport.tls.SharedSecretTls;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ final class ToolSettings {
   private static final String TRANSPORT = "pekko.remote.artery.transport";
   private static final String PROTOCOL = "pekko.remote.protocol-name";
   private static final String SSL = "pekko.remote.artery.ssl";
+  private static final String SECRET = "pekko-raft.secret";
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
   private static final String HOST = "pekko.remote.artery.canonical.hostname";
 
@@ -51,6 +54,8 @@ final class ToolSettings {
       }
       # The tool is short-lived, and members can reach it over Artery, so it needs no extra TCP connections.
       pekko-raft.lane.enabled = off
+      # The tool serves nothing, and gets answers in plain text only from a member that trusts the network.
+      pekko-raft.trust-network = on
       """;
 
   private ToolSettings() {}
@@ -69,16 +74,23 @@ final class ToolSettings {
               .withFallback(included)
               .withFallback(ConfigFactory.defaultReferenceUnresolved())
               .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-      return ConfigFactory.parseString(FIXED)
-          .withFallback(
-              protocol == null
-                  ? application.withOnlyPath(PROTOCOL)
-                  : ConfigFactory.parseMap(Map.of(PROTOCOL, protocol)))
-          .withFallback(connection(application, here))
-          .withFallback(ConfigFactory.parseMap(Map.of(HOST, literal(here))))
-          .withFallback(included)
-          .withFallback(ConfigFactory.defaultReference())
-          .resolve();
+      Config tool =
+          ConfigFactory.parseString(FIXED)
+              .withFallback(
+                  protocol == null
+                      ? application.withOnlyPath(PROTOCOL)
+                      : ConfigFactory.parseMap(Map.of(PROTOCOL, protocol)))
+              .withFallback(connection(application, here))
+              .withFallback(application.withOnlyPath(SECRET).resolve())
+              .withFallback(ConfigFactory.parseMap(Map.of(HOST, literal(here))))
+              .withFallback(included)
+              .withFallback(ConfigFactory.defaultReference())
+              .resolve();
+      Config secured = SharedSecretTls.selectIfGiven(tool, System.getenv());
+      OpenRemoting.check(secured, System.getenv()); // Pekko would hide the message in a cause
+      return secured;
+    } catch (IllegalStateException unusable) {
+      throw new IllegalArgumentException(unusable.getMessage(), unusable);
     } catch (ConfigException wrong) {
       throw new IllegalArgumentException(
           (file == null ? "the application's configuration" : file)
