@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops the sharded entities of a partition that was restored or recovered while this node ran.
- * They would otherwise answer from a state that is no longer stored. Thread-safe.
+ * Stops the sharded entities of a partition that was restored or recovered while this node ran, and
+ * those whose deletion has failed. They would otherwise answer from a state that is not stored.
+ * Thread-safe.
  */
 public final class OutlivedEntities {
   private static final Logger LOG = LoggerFactory.getLogger(OutlivedEntities.class);
@@ -45,24 +46,30 @@ public final class OutlivedEntities {
   void watch(JournalClients clients) {
     for (JournalClient partition : clients.all()) {
       partition.onEpochEnd(
-          () -> stop(id -> types.contains(typeOf(id)) && clients.of(id).equals(partition)));
+          () ->
+              stop(
+                  id -> types.contains(typeOf(id)) && clients.of(id).equals(partition),
+                  "their partition was restored or recovered"));
     }
   }
 
-  private void stop(Predicate<String> isOutdated) {
+  /** Stops the entity, which believes that it has deleted its durable state. */
+  public void stopAfterFailedDeletion(String persistenceId) {
+    stop(persistenceId::equals, "the deletion of their state has failed");
+  }
+
+  private void stop(Predicate<String> isOutdated, String why) {
     var unused =
         ShardedEntities.stop(system, isOutdated, STOP_WITHIN)
             .whenComplete(
                 (stopped, failure) -> {
                   if (failure != null) {
                     LOG.warn(
-                        "An entity could not be stopped after a restore, so restart this node: {}",
+                        "Entities could not be stopped although {}, so restart this node: {}",
+                        why,
                         failure.toString());
                   } else if (!stopped.isEmpty()) {
-                    LOG.info(
-                        "{} entities were stopped, because their partition was restored or"
-                            + " recovered.",
-                        stopped.size());
+                    LOG.info("{} entities were stopped, because {}.", stopped.size(), why);
                   }
                 });
   }

@@ -35,6 +35,6 @@ public class ScalaStateStore<A> implements DurableStateUpdateStore<A> {
 
   @Override
   public Future<Done> deleteObject(String persistenceId, long revision) {
-    return ScalaFutures.of(requests.delete(persistenceId, revision));
+    return ScalaFutures.of(requests.deleteForEntity(persistenceId, revision));
   }
 }

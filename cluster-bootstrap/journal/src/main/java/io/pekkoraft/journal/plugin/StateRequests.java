@@ -2,6 +2,7 @@ package io.pekkoraft.journal.plugin;
 
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
@@ -10,16 +11,21 @@ import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.log.Printable;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.state.exception.DeleteRevisionException;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +39,8 @@ final class StateRequests<A> {
   /** The revision argument that deletes a state regardless of its stored revision. */
   private static final long ANY_REVISION = 0;
 
+  private static final Duration REPEAT_AFTER = Duration.ofMillis(500);
+
   private final ActorSystem<?> system;
   private final Payloads payloads;
   private final Completions completions;
@@ -40,6 +48,9 @@ final class StateRequests<A> {
   private final Turns turns;
   private final FailingEntities failing;
   private final FailedDeletions failedDeletions = new FailedDeletions();
+
+  /** The ids whose deletion is being repeated. Their other requests fail meanwhile. */
+  private final Set<String> beingDeleted = ConcurrentHashMap.newKeySet();
 
   StateRequests(ExtendedActorSystem classic) {
     this.system = Adapter.toTyped(classic);
@@ -51,7 +62,7 @@ final class StateRequests<A> {
 
   CompletionStage<GetObjectResult<A>> get(String id) {
     return turns
-        .send(id, () -> read(client(id), id))
+        .send(id, () -> read(clientUnlessDeleting(id), id))
         .handleAsync(
             (found, failure) -> {
               if (failure != null) {
@@ -140,11 +151,21 @@ final class StateRequests<A> {
           "The revision %d of '%s' follows a deletion that has failed. Read the state again."
               .formatted(revision, id));
     }
+    return clientUnlessDeleting(id);
+  }
+
+  private JournalClient clientUnlessDeleting(String id) {
+    if (beingDeleted.contains(id)) {
+      throw new JournalRequestException(
+          Reason.UNAVAILABLE,
+          false,
+          "The deletion of '%s' is still waiting for the journal. Try again later.".formatted(id));
+    }
     return client(id);
   }
 
   CompletionStage<Done> deleteAnyRevision(String id) {
-    return tombstone(id, ANY_REVISION);
+    return completions.handOver(turns.take(id, notUsed -> deleteInTurn(id, ANY_REVISION)));
   }
 
   /**
@@ -152,8 +173,35 @@ final class StateRequests<A> {
    *     although Pekko's Javadoc describes the argument as the stored revision
    */
   CompletionStage<Done> delete(String id, long revision) {
+    return tombstone(id, revision, () -> deleteInTurn(id, revision));
+  }
+
+  /**
+   * Deletes a state for a {@code DurableStateBehavior}, which neither waits for the result nor
+   * learns of a failure. It may already have replied that the state is gone. So the deletion is
+   * repeated until the journal either stores or refuses it, and a refusal stops the entity. The
+   * stage reports only the first attempt.
+   *
+   * <p>A repetition cannot delete a later state, because the journal compares the revision.
+   */
+  CompletionStage<Done> deleteForEntity(String id, long revision) {
+    return tombstone(
+        id,
+        revision,
+        () ->
+            beingDeleted.contains(id)
+                ? deleteInTurn(id, revision) // fails, like the id's other requests
+                : insist(id, revision, () -> clientForChange(id, revision)));
+  }
+
+  /**
+   * Starts a deletion, and delays the id's later requests until it has finished. The delay is
+   * needed because a {@code DurableStateBehavior} does not wait for its deletion.
+   */
+  private CompletionStage<Done> tombstone(
+      String id, long revision, Supplier<CompletionStage<Done>> deletion) {
     return revision > 0
-        ? tombstone(id, revision)
+        ? completions.handOver(turns.take(id, notUsed -> deletion.get()))
         : CompletableFuture.failedFuture(
             new DeleteRevisionException(
                 "The revision of a deletion is the stored one plus one, and cannot be "
@@ -161,39 +209,77 @@ final class StateRequests<A> {
                     + "."));
   }
 
-  /**
-   * Deletes a state, and delays the id's later requests until the deletion has finished. The delay
-   * is needed because a {@code DurableStateBehavior} does not wait for its deletion.
-   */
-  private CompletionStage<Done> tombstone(String id, long revision) {
-    return completions.handOver(turns.take(id, notUsed -> deleteInTurn(id, revision)));
-  }
-
   private CompletionStage<Done> deleteInTurn(String id, long revision) {
-    CompletionStage<Void> deleted =
-        UserCode.call(
-            () -> clientForChange(id, revision).deleteState(id, revision),
-            CompletableFuture::failedFuture);
-    return deleted.handle(
-        (done, failure) -> {
-          if (failure == null) {
-            failedDeletions.remove(id, revision);
-            return Done.done();
-          } else if (revision != ANY_REVISION) {
-            failedDeletions.add(id, revision);
-          }
-          throw deletionFailed(id, ScalaFutures.cause(failure));
-        });
+    return send(id, revision, () -> clientForChange(id, revision))
+        .handle((done, failure) -> outcome(id, revision, failure));
+  }
+
+  private CompletionStage<Done> insist(String id, long revision, Supplier<JournalClient> client) {
+    return send(id, revision, client)
+        .handle(
+            (done, failure) -> {
+              if (failure != null
+                  && ScalaFutures.cause(failure) instanceof JournalRequestException late
+                  && (late.reason() == Reason.UNAVAILABLE || late.reason() == Reason.OVERLOADED)) {
+                repeat(id, revision);
+                throw new JournalRequestException(
+                    late.reason(),
+                    true,
+                    "The journal is unavailable or overloaded, so this node goes on deleting '%s'."
+                        .formatted(id));
+              }
+              beingDeleted.remove(id);
+              if (failure != null) {
+                JournalGroup.of(system).outlived().stopAfterFailedDeletion(id);
+              }
+              return outcome(id, revision, failure);
+            });
   }
 
   /**
-   * Wraps the failure. Also logs it, because a {@code DurableStateBehavior} silently ignores a
-   * failed deletion.
+   * Queues the next attempt behind the requests that wait now, so that none of them waits for more
+   * than one attempt.
    */
-  private static CompletionException deletionFailed(String id, Throwable cause) {
+  private void repeat(String id, long revision) {
+    if (beingDeleted.add(id)) {
+      LOG.warn(
+          "The deletion of the durable state '{}' is repeated until the journal answers.",
+          Printable.of(id));
+    }
+    var unused =
+        turns.take(
+            id,
+            notUsed ->
+                ClientScheduler.of(system)
+                    .sleep(REPEAT_AFTER)
+                    .thenCompose(
+                        isRunning ->
+                            isRunning
+                                ? insist(id, revision, () -> client(id))
+                                : CompletableFuture.completedFuture(Done.done())));
+  }
+
+  private static CompletionStage<Void> send(
+      String id, long revision, Supplier<JournalClient> client) {
+    return UserCode.call(
+        () -> client.get().deleteState(id, revision), CompletableFuture::failedFuture);
+  }
+
+  /**
+   * Records how a deletion has ended, and throws if it has failed. Also logs the failure, because a
+   * {@code DurableStateBehavior} silently ignores it.
+   */
+  private Done outcome(String id, long revision, @Nullable Throwable failure) {
+    if (failure == null) {
+      failedDeletions.remove(id, revision);
+      return Done.done();
+    } else if (revision != ANY_REVISION) {
+      failedDeletions.add(id, revision);
+    }
+    Throwable cause = ScalaFutures.cause(failure);
     LOG.warn(
         "The deletion of the durable state '{}' failed: {}", Printable.of(id), cause.toString());
-    return new CompletionException(
+    throw new CompletionException(
         isConflict(cause) ? new DeleteRevisionException(cause.getMessage()) : cause);
   }
 

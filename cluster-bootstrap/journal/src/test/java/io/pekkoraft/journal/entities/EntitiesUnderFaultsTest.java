@@ -48,19 +48,51 @@ class EntitiesUnderFaultsTest {
   }
 
   @Test
-  void a_timed_out_deletion_does_not_fail_the_updates_of_the_next_instance() {
+  void a_deletion_during_an_outage_takes_effect_afterwards_and_its_entity_goes_on() {
     String cutOff = cluster.others(entities.leader()).get(0);
-    Note first = entities.note(cutOff, "1");
-    entities.await(first.append("one"));
-    cluster.isolate(cutOff);
-    cluster.elapse(Duration.ofSeconds(3));
-    first.delete();
+    Note note = deleteWhileCutOff(cutOff);
+    cluster.heal();
     cluster.elapse(Duration.ofSeconds(15));
+
+    assertThat(entities.await(entities.note(entities.leader(), "1").read())).isEmpty();
+    assertThat(entities.await(note.append("two"))).isEqualTo("two");
+  }
+
+  @Test
+  void the_next_instance_fails_during_the_outage_and_never_sees_the_deleted_state() {
+    String cutOff = cluster.others(entities.leader()).get(0);
+    deleteWhileCutOff(cutOff);
+    Note early = entities.note(cutOff, "1");
+    cluster.await("the failed recovery", Duration.ofSeconds(12), early::isStopped);
     cluster.heal();
 
     Note next = entities.note(cutOff, "1");
-    entities.await(next.append(" two"));
-    assertThat(entities.await(next.append(" three"))).isEqualTo("one two three");
+    entities.await(next.append("two"));
+    assertThat(entities.await(next.append(" three"))).isEqualTo("two three");
+  }
+
+  @Test
+  void a_repeated_deletion_does_not_delete_what_a_successor_has_stored_meanwhile() {
+    String cutOff = cluster.others(entities.leader()).get(0);
+    Note outdated = deleteWhileCutOff(cutOff);
+    entities.await(entities.note(entities.leader(), "1").append(" two"));
+    cluster.heal();
+    cluster.elapse(Duration.ofSeconds(15));
+
+    var unused = outdated.append("late");
+    cluster.await("the refusal", LIMIT, outdated::isStopped);
+    assertThat(entities.await(entities.note(cutOff, "1").read())).isEqualTo("one two");
+  }
+
+  /** Returns an entity that has deleted its state longer ago than the request timeout. */
+  private Note deleteWhileCutOff(String process) {
+    Note note = entities.note(process, "1");
+    entities.await(note.append("one"));
+    cluster.isolate(process);
+    cluster.elapse(Duration.ofSeconds(3));
+    note.delete();
+    cluster.elapse(Duration.ofSeconds(15));
+    return note;
   }
 
   @Test

@@ -9,13 +9,8 @@ import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,38 +86,13 @@ class OutlivedRestoreTest {
       Backup empty = entities.backUp("a", files);
       entities.await(entities.note("b", "1").append("lost"));
       entities.await(entities.diary("b", "1").append("lost"));
-      List<String> stopped = new ArrayList<>();
-      Behavior<Void> entity =
-          Behaviors.setup(
-              context ->
-                  Behaviors.receive(Void.class)
-                      .onSignal(
-                          PostStop.class,
-                          signal -> {
-                            stopped.add(context.getSelf().path().parent().parent().name());
-                            return Behaviors.same();
-                          })
-                      .build());
-      // The simulation has no Pekko Cluster, so plain actors at the same paths stand in for sharded
-      // entities.
-      Behavior<Void> sharding =
-          parentOf(parentOf(parentOf(entity, "1"), "shard"), "Note", "Diary", "Cache");
-      entities
-          .cluster()
-          .on("b", system -> system.systemActorOf(sharding, "sharding", Props.empty()));
+      List<String> stopped =
+          StandInEntities.start(entities.cluster(), "b", "Note", "Diary", "Cache");
 
       restore(entities, empty);
 
       assertThat(stopped).containsExactlyInAnyOrder("Note", "Diary");
     }
-  }
-
-  private static Behavior<Void> parentOf(Behavior<Void> child, String... names) {
-    return Behaviors.setup(
-        context -> {
-          List.of(names).forEach(name -> context.spawn(child, name));
-          return Behaviors.empty();
-        });
   }
 
   private void assertStoresNoEvent(ApplicationTestKit kit) {

@@ -12,6 +12,7 @@ import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -241,6 +242,21 @@ class PluginsTest {
     var unusedToo = outdated.append("late");
     cluster.await("the refusal of the late update", LIMIT, outdated::isStopped);
     assertThat(entities.await(recovered.append(" four"))).isEqualTo("one two four");
+  }
+
+  @Test
+  void a_sharded_entity_is_stopped_if_the_journal_refuses_its_deletion() {
+    List<String> stopped = StandInEntities.start(cluster, "a", "Note", "Diary");
+    Note outdated = entities.note("a", "1");
+    entities.await(outdated.append("one"));
+    outdated.delete();
+    cluster.elapse(Duration.ofSeconds(1));
+    assertThat(stopped).isEmpty();
+
+    entities.await(entities.note("a", "1").append("two"));
+    outdated.delete();
+    cluster.elapse(Duration.ofSeconds(1));
+    assertThat(stopped).containsExactly("Note");
   }
 
   @Test
