@@ -82,6 +82,22 @@ class ClosedHttpTest {
   }
 
   @Test
+  void a_node_that_cannot_write_its_token_serves_its_data_and_refuses_administration()
+      throws IOException {
+    start("").stop();
+    Files.delete(temp.resolve("a/http-token"));
+    Files.createDirectories(temp.resolve("a/http-token/in-the-way"));
+    RunningNode node = start("");
+    try {
+      awaitReady();
+      assertThat(status("GET /kv-local", "Host: 127.0.0.1")).isEqualTo(200);
+      assertThat(status("GET /backup", "Host: 127.0.0.1")).isEqualTo(403);
+    } finally {
+      node.stop();
+    }
+  }
+
+  @Test
   void administration_needs_the_token_of_the_present_start_and_the_tools_find_it()
       throws IOException {
     Path earlier = temp.resolve("earlier");
