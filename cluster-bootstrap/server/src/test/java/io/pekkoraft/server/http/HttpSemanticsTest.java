@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.response.Problem;
@@ -87,7 +88,7 @@ class HttpSemanticsTest {
   @Test
   void compare_and_swap_works_with_entity_tags() {
     String tag = header("curl -X PUT -H 'If-None-Match: *' -d one /map/m/k", "ETag");
-    assertThat(tag).isEqualTo("\"1\"").isEqualTo(header("curl /map/m/k", "ETag"));
+    assertThat(tag).isEqualTo(header("curl /map/m/k", "ETag"));
     curl.type("curl -X PUT -H 'If-None-Match: *' -d lost /map/m/k  # 412");
     for (String other : List.of("\"999\"", "\"0\"", "W/\"1\"", "\"01\"", "\"a,b\"")) {
       curl.type("curl -X PUT -H 'If-Match: " + other + "' -d lost /map/m/k  # 412");
@@ -101,6 +102,34 @@ class HttpSemanticsTest {
     curl.type("curl -X PUT -H 'If-Match: " + tag + "' -d lost /map/m/k  # 412");
     curl.type("curl -X DELETE -H 'If-Match: *' /map/m/k");
     curl.type("curl /map/m/k  # 404");
+  }
+
+  @Test
+  void an_entity_tag_of_another_epoch_matches_no_value_with_the_same_revision() {
+    String tag = header("curl -X PUT -d before /map/m/k", "ETag");
+    node.structures().clear();
+    node.index = 0;
+    node.epoch = 2;
+    assertThat(header("curl -X PUT -d after /map/m/k", "Raft-Index")).isEqualTo("1");
+
+    curl.type("curl -H 'If-None-Match: " + tag + "' /map/m/k  # 200 after");
+    curl.type("curl -H 'If-Match: " + tag + "' /map/m/k  # 412");
+    curl.type("curl -X PUT -H 'If-Match: " + tag + "' -d lost /map/m/k  # 412");
+    curl.type("curl -X DELETE -H 'If-Match: " + tag + "' /map/m/k  # 412");
+    String present = header("curl /map/m/k", "ETag");
+    curl.type("curl -H 'If-None-Match: W/" + present + "' /map/m/k  # 304");
+    curl.type("curl -X PUT -H 'If-Match: " + present + "' -d two /map/m/k  # 204");
+  }
+
+  @Test
+  void a_revision_in_quotes_serves_as_a_tag_until_the_group_is_restored() {
+    curl.type("curl -X PUT -d one /map/m/k");
+    curl.type("curl -X PUT -H 'If-Match: \"1\"' -d two /map/m/k  # 204");
+
+    node.term = GroupIdentity.TERMS + 1;
+
+    curl.type("curl -X PUT -H 'If-Match: \"2\"' -d lost /map/m/k  # 412");
+    curl.type("curl -H 'If-None-Match: \"2\"' /map/m/k  # 200 two");
   }
 
   @Test

@@ -247,7 +247,7 @@ class HttpServerTest {
     assertThat(ask("GET /map/m?prefix=" + key + "&after=" + key, "")).startsWith("HTTP/1.1 200");
     assertThat(ask("GET /map/m/" + key + " HTTP/1.1\r\nIf-None-Match: \"1\"", ""))
         .startsWith("HTTP/1.1 304")
-        .contains("ETag: \"1\"");
+        .contains("ETag: \"1-1\"");
   }
 
   @Test

@@ -65,6 +65,7 @@ final class OneNode implements ServedNode, RaftGroup {
   volatile RaftStatus.Role role = RaftStatus.Role.FOLLOWER;
   @Nullable Outcome refusal;
   volatile long epoch = 1;
+  volatile long term = 3;
 
   /** If set, every non-local read is refused with this outcome. */
   volatile @Nullable Outcome cutOff;
@@ -265,7 +266,7 @@ final class OneNode implements ServedNode, RaftGroup {
             new GroupIdentity("demo", "kv", 1),
             id,
             role,
-            3,
+            term,
             leader,
             index,
             index,

@@ -3,6 +3,7 @@ package io.pekkoraft.server.http.request;
 import io.pekkoraft.server.http.response.Problem;
 import io.pekkoraft.structures.Command.Condition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -12,21 +13,18 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
  * The headers {@code If-Match} and {@code If-None-Match} (RFC 9110, section 13). Only the keys of
- * maps have an entity tag, which is the key's revision in quotes.
+ * maps have {@link EntityTags}.
  *
  * @param ifMatch the entity tags as they were sent, or {@code *}; empty if the header is absent
  */
 public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
   private static final String ANY = "*";
   private static final String WEAK = "W/";
-  private static final String ETAG = "ETag";
   private static final Pattern TAG =
       Pattern.compile("[ \\t,]*(\\*|(?:W/)?\"[^\"]*\")[ \\t]*(?:,[ \\t,]*|$)");
-  private static final Pattern REVISION = Pattern.compile("\"[1-9][0-9]{0,17}\"");
 
   /**
    * @throws IllegalArgumentException if one of the headers is malformed
@@ -44,8 +42,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
         int at = 0;
         do {
           if (!tag.region(at, value.length()).lookingAt()) {
-            throw new IllegalArgumentException(
-                "%s takes * or an ETag with its quotes, like %s: \"17\"".formatted(name, name));
+            throw new IllegalArgumentException(name + " takes * or an ETag with its quotes");
           }
           tags.add(tag.group(1));
           at = tag.end();
@@ -55,8 +52,8 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     return tags;
   }
 
-  public static RawHeader entityTag(long revision) {
-    return RawHeader.create(ETAG, "\"" + revision + "\"");
+  Stream<String> tags() {
+    return Stream.concat(ifMatch.stream(), ifNoneMatch.stream());
   }
 
   boolean isEmpty() {
@@ -68,7 +65,7 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
    *
    * @throws IllegalArgumentException if the headers express an unsupported condition
    */
-  public List<Condition> onWriteOf(String key) {
+  public List<Condition> onWriteOf(String key, EntityTags known) {
     if (ifMatch.size() > 1 || !ifNoneMatch.stream().allMatch(ANY::equals)) {
       throw new IllegalArgumentException(
           "on a write, If-Match must be one ETag or *, and If-None-Match must be *");
@@ -79,8 +76,8 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     for (String tag : ifMatch) {
       if (tag.equals(ANY)) {
         conditions.add(present);
-      } else if (REVISION.matcher(tag).matches()) {
-        conditions.add(revision(key, Long.parseLong(tag, 1, tag.length() - 1, 10)));
+      } else if (known.revisionOf(tag) != 0) {
+        conditions.add(revision(key, known.revisionOf(tag)));
       } else {
         conditions.addAll(List.of(present, absent)); // always false, since no key has this tag
       }
@@ -104,14 +101,16 @@ public record Preconditions(List<String> ifMatch, List<String> ifNoneMatch) {
     if (isEmpty() || !answer.status().isSuccess()) {
       return Optional.empty();
     }
-    String tag = answer.getHeader(ETAG).map(HttpHeader::value).orElse("");
-    if (!ifMatch.isEmpty() && !ifMatch.contains(ANY) && !ifMatch.contains(tag)) {
+    List<String> tags = EntityTags.matching(answer);
+    if (!ifMatch.isEmpty() && !ifMatch.contains(ANY) && Collections.disjoint(ifMatch, tags)) {
       return Optional.of(
           Problem.notMet(
               "If-Match does not hold: "
-                  + (tag.isEmpty() ? "there is no ETag here" : "the ETag is " + tag)));
+                  + (tags.isEmpty() ? "there is no ETag here" : "the ETag is " + tags.get(0))));
     }
-    return Stream.of(ANY, tag, WEAK + tag).anyMatch(ifNoneMatch::contains)
+    return ifNoneMatch.contains(ANY)
+            || tags.stream()
+                .anyMatch(tag -> ifNoneMatch.contains(tag) || ifNoneMatch.contains(WEAK + tag))
         ? Optional.of(
             HttpResponse.create()
                 .withStatus(StatusCodes.NOT_MODIFIED)

@@ -6,6 +6,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.ConsistencyParameter;
+import io.pekkoraft.server.http.request.EntityTags;
 import io.pekkoraft.server.http.request.Preconditions;
 import io.pekkoraft.server.http.response.Problem;
 import io.pekkoraft.structures.Answer.Item;
@@ -32,24 +33,40 @@ final class MapRoute {
   }
 
   CompletionStage<HttpResponse> key(StructureRequest asked, String key) {
-    if (asked.is("GET")) {
-      String consistency = asked.parameter("consistency", "");
-      return calls.read(
-          asked,
-          new Query(Query.Kind.ENTRY, key, "", 0),
-          ConsistencyParameter.parse(
-              asked.has("consistency") ? "consistency=" + consistency : null),
-          (answer, index) -> {
-            Item item = answer.items().get(0);
-            byte[] value = item.value();
-            return value == null
-                ? Problem.notFound("no such key")
-                : Answers.bytes(value)
-                    .addHeader(Answers.index("Raft-Revision", item.revision()))
-                    .addHeader(Preconditions.entityTag(item.revision()));
-          });
-    }
-    List<Condition> conditions = new ArrayList<>(Preconditions.of(asked.request()).onWriteOf(key));
+    Preconditions headers = Preconditions.of(asked.request());
+    return EntityTags.of(asked.group(), headers)
+        .thenCompose(
+            tags -> {
+              try {
+                return asked.is("GET") ? read(asked, key, tags) : write(asked, key, headers, tags);
+              } catch (IllegalArgumentException malformed) {
+                return StructureCalls.now(
+                    Problem.malformed(String.valueOf(malformed.getMessage())));
+              }
+            });
+  }
+
+  private CompletionStage<HttpResponse> read(StructureRequest asked, String key, EntityTags tags) {
+    String consistency = asked.parameter("consistency", "");
+    return calls.read(
+        asked,
+        new Query(Query.Kind.ENTRY, key, "", 0),
+        ConsistencyParameter.parse(asked.has("consistency") ? "consistency=" + consistency : null),
+        (answer, index) -> entry(answer.items().get(0), tags));
+  }
+
+  private static HttpResponse entry(Item item, EntityTags tags) {
+    byte[] value = item.value();
+    return value == null
+        ? Problem.notFound("no such key")
+        : tags.addTo(
+            Answers.bytes(value).addHeader(Answers.index("Raft-Revision", item.revision())),
+            item.revision());
+  }
+
+  private CompletionStage<HttpResponse> write(
+      StructureRequest asked, String key, Preconditions headers, EntityTags tags) {
+    List<Condition> conditions = new ArrayList<>(headers.onWriteOf(key, tags));
     if (asked.has("if")) {
       conditions.add(Preconditions.revision(key, asked.number("if")));
     }
@@ -68,7 +85,7 @@ final class MapRoute {
               HttpResponse.create()
                   .withStatus(StatusCodes.NO_CONTENT)
                   .addHeader(Answers.index(Answers.RAFT_INDEX, index));
-          return asked.is("PUT") ? done.addHeader(Preconditions.entityTag(index)) : done;
+          return asked.is("PUT") ? tags.addTo(done, index) : done;
         });
   }
 
