@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *       Decisions#isWithheld}).
  *   <li>A proposal is appended to the log in this term or not at all. So if it is committed, a
  *       later leader applies it before making decisions of its own.
+ *   <li>A restored or recovered group first waits for the {@link EarlierLeases}.
  * </ul>
  *
  * <p>Not thread-safe. All times use the same clock as {@link Leadership}.
@@ -69,6 +70,7 @@ public final class Grants {
   private final NavigableMap<SessionId, KnownSession> sessions = new TreeMap<>();
   private final Decisions decisions = new Decisions();
   private final Rebalancing moves;
+  private EarlierLeases earlierEpoch;
   private int hostChoice;
   private boolean planned;
   private @Nullable TableView plannedView;
@@ -81,6 +83,7 @@ public final class Grants {
     this.settings = settings;
     this.table = table;
     this.startedNanos = startedNanos;
+    this.earlierEpoch = new EarlierLeases(0, startedNanos, table.get());
     this.moves = new Rebalancing(settings.rebalanceAfterNanos());
   }
 
@@ -119,6 +122,7 @@ public final class Grants {
     sinceNanos = predecessor ? startedNanos : fresh.electedNanos();
     othersMayOutlive = predecessor || fresh.byTransfer();
     earlierLeasesNanos = Math.max(settings.electionTimeoutNanos(), fresh.earlierLeasesNanos());
+    earlierEpoch = new EarlierLeases(term, sinceNanos, table.get());
     if (predecessor) {
       decisions.awaitAllBefore(term);
     }
@@ -354,6 +358,10 @@ public final class Grants {
     if (decisions.awaitsAllBefore()) {
       return proposals;
     }
+    Assign placeholder = earlierEpoch.placeholder(view, decisions, nowNanos);
+    if (placeholder != null) {
+      propose(placeholder, null, proposals);
+    }
     List<KnownSession> hosts = new ArrayList<>(sessions.values());
     Collections.rotate(hosts, hostChoice);
     NameDistribution spread =
@@ -405,7 +413,8 @@ public final class Grants {
     for (KnownSession session : sessions.values()) {
       if (isLive(session, nowNanos) && !decisions.isWithheld(session.id)) {
         for (Acquisition asked : session.wishes().acquiring()) {
-          if (asked.name().equals(name)) {
+          if (asked.name().equals(name)
+              && earlierEpoch.areOver(asked.timeToLiveNanos(), table.get(), nowNanos)) {
             return new Assign(
                 name, expectedToken, session.id, asked.owner(), asked.timeToLiveNanos());
           }

@@ -15,6 +15,8 @@ import org.apache.pekko.Done;
  * arrives after that, it is released automatically, because nobody else could release it.
  */
 final class HoldingRequest {
+  private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(250);
+
   private final RaftStructures structures;
 
   /** The internal result, which never runs the application's callbacks directly. */
@@ -25,6 +27,8 @@ final class HoldingRequest {
    * because the caller may do all its work in a callback.
    */
   private final CompletableFuture<Done> callerHasReturned = new CompletableFuture<>();
+
+  private volatile boolean isGranted;
 
   HoldingRequest(RaftStructures structures) {
     this.structures = structures;
@@ -61,16 +65,23 @@ final class HoldingRequest {
   }
 
   /**
-   * Passes a holding to the caller, after confirming that its session is still alive.
+   * Passes a holding to the caller, after confirming that its session is still alive, and that no
+   * {@link EarlierHolders} remain.
    *
    * @param otherwise the outcome if the session cannot be confirmed
    */
   void grant(long index, RaftHolding holding, Outcome otherwise) {
+    isGranted = true;
     holding.useUntil(callerHasReturned);
     structures.holdings().add(holding);
     var unused =
         holding
             .begin()
+            .thenCompose(
+                isHeld ->
+                    isHeld
+                        ? awaitEarlierHolders(holding)
+                        : CompletableFuture.completedFuture(false))
             .thenAccept(
                 isHeld -> {
                   if (!isHeld) {
@@ -78,6 +89,32 @@ final class HoldingRequest {
                   }
                   if (!outcome.complete(new TypedOutcome.Answered<>(index, holding))) {
                     holding.abandon();
+                  }
+                });
+  }
+
+  /** The stage yields false if the request ends or the holding is lost before the wait is over. */
+  private CompletionStage<Boolean> awaitEarlierHolders(RaftHolding holding) {
+    CompletableFuture<Boolean> mayHold = new CompletableFuture<>();
+    whenOver(() -> mayHold.complete(false));
+    askAboutEarlierHolders(holding, mayHold);
+    return mayHold;
+  }
+
+  private void askAboutEarlierHolders(RaftHolding holding, CompletableFuture<Boolean> mayHold) {
+    if (mayHold.isDone()) {
+      return;
+    }
+    var unused =
+        structures
+            .objectionToGrant(holding.epoch())
+            .thenAccept(
+                objection -> {
+                  if (objection.isEmpty() || !holding.isHeld()) {
+                    mayHold.complete(holding.isHeld());
+                  } else {
+                    structures.schedule(
+                        ASK_AGAIN_AFTER, () -> askAboutEarlierHolders(holding, mayHold));
                   }
                 });
   }
@@ -97,6 +134,11 @@ final class HoldingRequest {
 
   boolean isOver() {
     return outcome.isDone();
+  }
+
+  /** Whether the request has ended, or has its grant and only waits to hand it over. */
+  boolean isDecided() {
+    return isGranted || isOver();
   }
 
   /** Runs a task when the request ends, with any outcome. */

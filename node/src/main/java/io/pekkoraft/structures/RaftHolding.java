@@ -68,6 +68,10 @@ public final class RaftHolding {
             });
   }
 
+  long epoch() {
+    return lease.epoch();
+  }
+
   void lose() {
     if (over.complete(Done.done())) {
       lost.complete(Done.done());

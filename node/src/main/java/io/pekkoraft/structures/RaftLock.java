@@ -271,7 +271,7 @@ public final class RaftLock {
                 if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
                   return true;
                 }
-                if (request.isOver()) {
+                if (request.isDecided()) {
                   return false; // granting it a second time would release the caller's lock
                 }
                 if (done.answer().status() == Status.HELD) {

@@ -19,6 +19,7 @@ import io.pekkoraft.time.RequestTimeout;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -80,6 +81,7 @@ public final class RaftStructures implements AutoCloseable {
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
   private final Holdings holdings = new Holdings();
+  private final EarlierHolders earlierHolders = new EarlierHolders();
   private @Nullable SessionLease lease;
   private boolean isClosed;
 
@@ -457,6 +459,11 @@ public final class RaftStructures implements AutoCloseable {
 
   <T> void complete(CompletableFuture<T> future, Duration after, Supplier<T> otherwise) {
     var unused = Deadlines.complete(system, future, after, otherwise);
+  }
+
+  /** Returns the reason, if any, why a grant of this epoch must not reach the application yet. */
+  CompletionStage<Optional<Outcome>> objectionToGrant(long epoch) {
+    return earlierHolders.objection(client, epoch, timeToLive, defaultTimeout);
   }
 
   // --- waiting for changes

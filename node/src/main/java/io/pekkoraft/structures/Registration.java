@@ -70,7 +70,7 @@ final class Registration {
    */
   private CompletionStage<Boolean> put(long revision) {
     Duration left = structures.until(deadlineNanos);
-    if (left.isZero() || request.isOver()) {
+    if (left.isZero() || request.isDecided()) {
       return CompletableFuture.completedFuture(false);
     }
     atDeadline =

@@ -15,8 +15,11 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableCommand.Remove;
 import io.pekkoraft.coordination.TableProposal.Fate;
+import io.pekkoraft.log.GroupIdentity;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the earliest time at which the leader of the coordination group revokes a grant, which is a
@@ -284,6 +287,38 @@ class GrantsTest {
     b.acquire("l", "me", nanos(3_000), nanos(world.now));
     untilProposed();
     assertThat(world.now - elected).isEqualTo(3_000 + GRACE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_new_epoch_grants_no_lease_until_the_longest_one_in_its_table_is_over(boolean reelects) {
+    a.acquire("kept", "me", nanos(3_000), nanos(world.now));
+    world.run(100, a, b);
+    world.lead(GroupIdentity.TERMS + 1);
+    b.offer("singleton");
+    b.acquire("lost", "me", nanos(1_000), nanos(world.now));
+    world.run(100, b);
+    if (reelects) {
+      world.lead(GroupIdentity.TERMS + 2);
+    }
+
+    world.run(2_800, b);
+    assertThat(world.holder("lost")).isNull();
+    assertThat(world.holder("singleton")).isEqualTo(b.id());
+    world.run(GRACE + 400, b);
+    assertThat(world.holder("lost")).isEqualTo(b.id());
+    assertThat(world.table.view().entries()).allMatch(entry -> entry.holder().equals(b.id()));
+  }
+
+  @Test
+  void a_new_epoch_without_leases_lets_a_request_wait_for_its_own_time_to_live() {
+    world.lead(GroupIdentity.TERMS + 1);
+    b.acquire("lost", "me", nanos(3_000), nanos(world.now));
+
+    world.run(2_900, b);
+    assertThat(world.holder("lost")).isNull();
+    world.run(GRACE + 200, b);
+    assertThat(world.holder("lost")).isEqualTo(b.id());
   }
 
   @Test

@@ -188,6 +188,46 @@ class StructuresAfterRestoreTest {
     assertThat(done(REMOTE, one -> one.lock("another").acquire(LIMIT)).isHeld()).isTrue();
   }
 
+  /** The old holder has a longer time to live than the new one, and is cut off. */
+  @ParameterizedTest
+  @CsvSource({"RESTORE, false", "RECOVER, true"})
+  void a_grant_in_the_lost_part_of_the_log_ends_before_the_new_epoch_grants_it_again(
+      Tool tool, boolean isKey) throws IOException {
+    Duration longer = TIME_TO_LIVE.multipliedBy(6);
+    structures.put(
+        REMOTE,
+        cluster.on(
+            REMOTE,
+            system ->
+                RaftStructures.of(
+                    system,
+                    DistantGroup.at(system, "shared", "pekko://application@a:2551"),
+                    longer)));
+    Function<RaftStructures, CompletionStage<TypedOutcome<RaftHolding>>> take =
+        one ->
+            isKey
+                ? config(one).register("lost", "", longer.multipliedBy(3))
+                : one.lock("lost").acquire(longer.multipliedBy(3));
+    RaftHolding earlier = done(REMOTE, one -> one.lock("earlier").acquire(LIMIT));
+    done(REMOTE, any -> earlier.release(LIMIT));
+    keepThisState(tool);
+    RaftHolding old = done(REMOTE, take);
+    cluster.isolate(REMOTE);
+
+    rollBack(tool);
+    put("a", "other writes do not wait");
+    var attempt = on("a", one -> one.lock("other").tryAcquire());
+    cluster.await("an attempt", LIMIT, attempt);
+    cluster.crash("a"); // the wait outlasts a restart
+    cluster.start("a");
+    assertThat(old.isHeld()).isTrue();
+    var request = on("a", take);
+    RaftHolding next = cluster.await("the grant", longer.multipliedBy(2), request).answer();
+
+    assertThat(next.isHeld()).isTrue();
+    assertThat(old.isHeld()).isFalse();
+  }
+
   /**
    * A session id is a log index, so the restored group can give an old session's id to a new
    * session.

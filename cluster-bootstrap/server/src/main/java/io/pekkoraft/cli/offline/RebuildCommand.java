@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
  */
 abstract class RebuildCommand extends Subcommand {
   static final String OLD_HOLDERS =
-      "Clients may still rely on locks and leases that the new group does not know about. After the"
-          + " old group has stopped, wait for the longest time to live of any lock or lease before"
-          + " you start the new group.";
+      "Clients may still rely on locks and leases that the new group does not know about, so it"
+          + " grants none until their time to live has passed. Make sure that the old group has"
+          + " stopped.";
 
   static final String REPLACES_RUNNING =
       "When this node starts, it replaces %s on all nodes, even if they still work there. Writes"

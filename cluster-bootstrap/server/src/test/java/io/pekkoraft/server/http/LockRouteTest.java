@@ -52,7 +52,9 @@ class LockRouteTest {
     curl.type("curl /locks/l  # \"waiting\":1");
     node.elapse(Duration.ofMillis(1));
     assertThat(curl.begin(bob.join())).contains("\"outcome\":\"Held\"", "ann");
-    assertThat(node.index).as("the log has only the two requests and one timer entry").isEqualTo(3);
+    assertThat(node.index)
+        .as("the log has only the record of the epoch, the two requests and one timer entry")
+        .isEqualTo(4);
     curl.type("curl /locks/l  # \"waiting\":0");
   }
 
@@ -161,6 +163,32 @@ class LockRouteTest {
     String answer = curl.type("curl -H 'Idempotency-Key: k' -X POST '/locks/l?owner=bob&ttl=60s'");
     assertThat(Long.parseLong(answer.replaceFirst(".*\"token\":([0-9]+).*", "$1")))
         .isGreaterThan(before);
+  }
+
+  @Test
+  void a_new_epoch_grants_no_lock_until_the_longest_time_to_live_has_passed() {
+    curl.type("curl -X POST '/locks/long?owner=ann&ttl=90s'  # 200");
+    curl.type("curl -X DELETE '/locks/long?owner=ann'  # 204");
+    node.epoch = 2;
+    String request = "curl -X POST '/locks/l?owner=bob&ttl=10s'";
+
+    curl.type(request + "  # may still rely on");
+    node.elapse(Duration.ofSeconds(89));
+    curl.type(request + "  # 409");
+    node.elapse(Duration.ofSeconds(1));
+    curl.type(request + "  # 200");
+  }
+
+  @Test
+  void an_operator_can_end_the_wait_of_a_new_epoch() {
+    curl.type("curl -X POST '/locks/long?owner=ann&ttl=9999m'  # 200");
+    node.epoch = 2;
+    String request = "curl -X POST '/locks/l?owner=bob&ttl=10s'";
+    curl.type(request + "  # 'locks-wait' of the map 'pekko-raft'");
+
+    curl.type("curl -X DELETE /map/pekko-raft/locks-wait  # 204");
+
+    curl.type(request + "  # 200");
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;
 import io.pekkoraft.structures.Changes;
 import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.EarlierHolders;
 import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.Structures;
@@ -38,6 +39,7 @@ final class LockRoute {
               + " since; ask for it with a new key");
 
   private final TokenFloor floor = new TokenFloor();
+  private final EarlierHolders earlierHolders = new EarlierHolders();
   private final Structures structures;
   private final StructureCalls calls;
   private final Duration timeout;
@@ -148,6 +150,10 @@ final class LockRoute {
   private final class Acquisition {
     private final StructureRequest asked;
     private final Command.Acquire acquire;
+
+    /** The epoch in which earlier holders are ruled out; 0 if the member does not run yet. */
+    private final long epoch;
+
     private final Duration wait;
     private final long deadlineNanos = System.nanoTime() + timeout.toNanos();
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
@@ -156,9 +162,27 @@ final class LockRoute {
       this.wait = wait;
       this.asked = asked;
       this.acquire = acquire;
+      this.epoch = asked.group().epoch();
     }
 
     CompletionStage<HttpResponse> begin() {
+      Duration timeToLive = Duration.ofNanos(acquire.timeToLiveNanos());
+      return earlierHolders
+          .objection(asked.group(), epoch, timeToLive, left().dividedBy(2))
+          .thenCompose(objection -> objection.map(this::refuse).orElseGet(this::raiseFloor));
+    }
+
+    /** Lets the request's wait pass, so that a client that asks in a loop does not spin. */
+    private CompletionStage<HttpResponse> refuse(Outcome objection) {
+      return objection.equals(EarlierHolders.MAY_REMAIN)
+          ? response.completeOnTimeout(
+              Problem.held(EarlierHolders.MAY_REMAIN.reason()),
+              Math.min(wait.toNanos(), left().toNanos()),
+              TimeUnit.NANOSECONDS)
+          : StructureCalls.now(Problem.of(objection));
+    }
+
+    private CompletionStage<HttpResponse> raiseFloor() {
       if (!asked.once().isGiven()) {
         return propose();
       }
@@ -182,6 +206,9 @@ final class LockRoute {
      * that the client does not wrongly believe that it holds the lock.
      */
     private CompletionStage<HttpResponse> decided(Answer answer) {
+      if (asked.group().epoch() != epoch) {
+        return StructureCalls.now(Problem.of(STILL_QUEUED));
+      }
       if (answer.status() != Status.HELD || !asked.once().isGiven()) {
         return StructureCalls.now(verdict(answer));
       }
