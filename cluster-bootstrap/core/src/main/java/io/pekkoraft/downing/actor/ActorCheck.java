@@ -6,16 +6,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.actor.InternalActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of entities and singletons that are not protected by the {@link Gate} or the node lease. It
- * also warns if a shard coordinator has unsafe settings. It inspects actors as they start, because
+ * Refuses to start entities and singletons whose settings would let them run twice, and warns of
+ * those that lack the {@link Gate}. It inspects actors as Pekko creates their mailboxes, because
  * {@link GateCheck} cannot see settings made in code. Thread-safe.
  */
 final class ActorCheck {
@@ -23,11 +25,12 @@ final class ActorCheck {
   private static final String SUPERVISORS = "org.apache.pekko.pattern.";
 
   private final LeasePaths names;
+  private final DowningStatus status;
   private final Set<ActorRef> gated;
   private final Set<String> grantedLeases = ConcurrentHashMap.newKeySet();
 
-  /** The shard regions and singleton managers whose first entity or singleton has been checked. */
-  private final Set<ActorPath> checked = ConcurrentHashMap.newKeySet();
+  /** The shard regions and singleton managers whose settings have passed the check. */
+  private final Set<ActorPath> accepted = ConcurrentHashMap.newKeySet();
 
   /**
    * The actors that are expected to start a child. Each value is the advice to log if that child
@@ -35,7 +38,8 @@ final class ActorCheck {
    */
   private final Map<ActorRef, String> parents = new ConcurrentHashMap<>();
 
-  ActorCheck(LeasePaths names, Set<ActorRef> gated) {
+  ActorCheck(LeasePaths names, Set<ActorRef> gated, DowningStatus status) {
+    this.status = status;
     this.names = names;
     this.gated = gated;
   }
@@ -51,26 +55,33 @@ final class ActorCheck {
     }
   }
 
+  /**
+   * @throws ConfigurationException if the entity must not start
+   */
   void onEntity(ActorRef entity, ActorRef shard) {
     ActorPath region = shard.path().parent();
-    if (checked.add(region)) {
-      check(entity, region, names.ofShard(shard.path()));
-      checkCoordinatorWrites(shard, region);
+    if (!accepted.contains(region)) {
+      requireLease(shard, region, names.ofShard(shard.path()));
+      requireCoordinatorWrites(shard, region);
+      accept(entity, region);
     }
   }
 
-  private static void checkCoordinatorWrites(ActorRef shard, ActorPath region) {
+  private void requireCoordinatorWrites(ActorRef shard, ActorPath region) {
     try {
-      if (!writesToAllNodes(shard)) {
-        LOG.warn(
-            "The settings of {} do not have coordinator-state.write-majority-plus = all. So an"
-                + " entity can run twice when only a minority of the nodes remains. Create those"
-                + " settings from the actor system, and do not override that setting.",
-            region);
+      if (writesToAllNodes(shard)) {
+        return;
       }
     } catch (ReflectiveOperationException | RuntimeException otherPekko) {
       LOG.warn("The settings of {} cannot be checked in this Pekko version.", region, otherPekko);
+      return;
     }
+    throw refuse(
+        shard,
+        region,
+        "its settings do not have coordinator-state.write-majority-plus = all, so an entity could"
+            + " run twice when only a minority of the nodes remains. Create those settings from the"
+            + " actor system, and do not override that setting");
   }
 
   /** Reads the shard's settings by reflection, because Sharding is not among our dependencies. */
@@ -87,22 +98,45 @@ final class ActorCheck {
     return plus.equals(Integer.MAX_VALUE);
   }
 
-  void onSingleton(ActorRef singleton) {
-    ActorPath manager = singleton.path().parent();
-    if (checked.add(manager)) {
-      check(singleton, manager, names.ofManager(manager));
+  /**
+   * @throws ConfigurationException if the singleton must not start
+   */
+  void onSingleton(ActorRef singleton, ActorRef manager) {
+    if (!accepted.contains(manager.path())) {
+      requireLease(manager, manager.path(), names.ofManager(manager.path()));
+      accept(singleton, manager.path());
     }
   }
 
-  private void check(ActorRef actor, ActorPath owner, String lease) {
+  private void requireLease(ActorRef parent, ActorPath owner, String lease) {
     if (!grantedLeases.contains(lease)) {
-      LOG.warn(
-          "The settings of {} do not have the lease {}. So its actors can start while their"
-              + " predecessors still work, and do not stop when this node is cut off. Create those"
-              + " settings from the actor system, and keep their lease.",
+      throw refuse(
+          parent,
           owner,
-          GateCheck.LEASE);
+          "its settings do not have the lease "
+              + GateCheck.LEASE
+              + ", so they could start while their predecessors still work. Create those settings"
+              + " from the actor system, and keep their lease");
     }
+  }
+
+  /**
+   * Makes the node unready, which halts a rollout, and returns the exception that keeps the actor
+   * from starting. The parent is stopped, because Pekko would otherwise restart it at once, and it
+   * would try again in an endless loop.
+   *
+   * @param parent the shard or singleton manager that is creating the actor
+   * @param owner the shard region or singleton manager that was given the settings
+   */
+  private ConfigurationException refuse(ActorRef parent, ActorPath owner, String why) {
+    String refusal = "the actors of %s do not start, because %s".formatted(owner, why);
+    status.onRefusal(refusal);
+    ((InternalActorRef) parent).stop();
+    return new ConfigurationException(refusal);
+  }
+
+  private void accept(ActorRef actor, ActorPath owner) {
+    accepted.add(owner);
     if (LocalWork.className(actor).startsWith(SUPERVISORS)) {
       parents.put(
           actor,

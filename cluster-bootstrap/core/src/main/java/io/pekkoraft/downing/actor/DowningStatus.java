@@ -27,6 +27,10 @@ public final class DowningStatus implements Extension {
   private final DowningLog log;
   private @Nullable State state;
   private String reason = "";
+
+  /** The reason why some entities or a singleton cannot start on this node, if there is one. */
+  private @Nullable String refusal;
+
   private long loggedNanos;
   private long changedNanos;
   private boolean isPausedLong;
@@ -60,6 +64,14 @@ public final class DowningStatus implements Extension {
     }
   }
 
+  /** Keeps the node unready from now on, because only a change of its code helps. */
+  synchronized void onRefusal(String why) {
+    if (refusal == null) {
+      refusal = why;
+      log.note(why, true);
+    }
+  }
+
   /** Null in a process that holds no node lease. */
   public synchronized @Nullable State state() {
     return state;
@@ -85,6 +97,9 @@ public final class DowningStatus implements Extension {
    * election can pause all nodes for a moment.
    */
   public synchronized RaftHealth health() {
+    if (refusal != null && state != State.ENDED) {
+      return new RaftHealth(true, false, refusal);
+    }
     return state == null || state == State.RUNNING || (state == State.PAUSED && !isPausedLong)
         ? RaftHealth.GOOD
         : new RaftHealth(state != State.ENDED, false, describe());

@@ -72,7 +72,7 @@ final class Gate implements Extension {
     names = new LeasePaths(system);
     stop = new OrderlyStop(system, names);
     work = new LocalWork(system, actors);
-    check = new ActorCheck(names, actors);
+    check = new ActorCheck(names, actors, DowningStatus.of(system));
   }
 
   static Gate of(ActorSystem<?> system) {
@@ -102,16 +102,17 @@ final class Gate implements Extension {
 
   // --- mailboxes
 
+  /** Registers a new actor. Throws if {@link ActorCheck} refuses it. */
   void add(ActorRef actor) {
-    actors.add(actor);
     ActorRef parent = ((InternalActorRef) actor).getParent();
     String parentClass = LocalWork.className(parent);
     if (parentClass.equals(ChosenMailbox.SHARD)) {
       check.onEntity(actor, parent);
     } else if (parentClass.equals(ChosenMailbox.MANAGER)) {
+      check.onSingleton(actor, parent);
       work.addManager(parent);
-      check.onSingleton(actor);
     }
+    actors.add(actor);
   }
 
   void remove(ActorRef actor) {

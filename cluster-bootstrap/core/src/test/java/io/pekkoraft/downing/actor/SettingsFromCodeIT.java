@@ -9,6 +9,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.PekkoRaft;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -27,6 +29,7 @@ import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
+import org.apache.pekko.event.Logging;
 import org.apache.pekko.pattern.BackoffOpts;
 import org.apache.pekko.pattern.BackoffSupervisor;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +49,7 @@ import org.slf4j.LoggerFactory;
 class SettingsFromCodeIT {
   private static final Logger LOG = (Logger) LoggerFactory.getLogger(Downing.class);
   private static final String MAILBOX = "pekko-raft.downing.mailbox";
+  private static final String LEASE = "pekko-raft.downing.lease";
   private static final String SETTINGS =
       """
       pekko.actor.deployment."/renamed/singleton".mailbox = pekko-raft.downing.mailbox
@@ -55,6 +59,7 @@ class SettingsFromCodeIT {
 
   private final Map<String, Integer> starts = new ConcurrentHashMap<>();
   private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
+  private final Queue<String> errors = new ConcurrentLinkedQueue<>();
   private final AppenderBase<ILoggingEvent> appender =
       new AppenderBase<>() {
         @Override
@@ -76,6 +81,19 @@ class SettingsFromCodeIT {
     nodes = new GatedSystems(temp);
     nodes.startAll(1, INCLUDE + nodes.members(0) + SETTINGS);
     system = (ExtendedActorSystem) nodes.get(0).classicSystem();
+    Props listener =
+        Adapter.props(
+            () ->
+                Behaviors.<Logging.Error>receiveMessage(
+                    error -> {
+                      for (Throwable cause = error.cause();
+                          cause != null;
+                          cause = cause.getCause()) {
+                        errors.add(cause.toString());
+                      }
+                      return Behaviors.same();
+                    }));
+    system.eventStream().subscribe(system.systemActorOf(listener, "errors"), Logging.Error.class);
   }
 
   @AfterEach
@@ -106,7 +124,7 @@ class SettingsFromCodeIT {
   }
 
   @Test
-  void only_settings_that_bypass_the_gate_or_the_lease_cause_warnings() {
+  void only_actors_that_bypass_the_gate_cause_warnings() {
     ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
     ClusterSingletonManagerSettings renamed =
         ClusterSingletonManagerSettings.create(system).withSingletonName("job");
@@ -114,23 +132,59 @@ class SettingsFromCodeIT {
     entities("careful", supervised(counted("careful").withMailbox(MAILBOX)), sharding);
     singleton("renamed", renamed);
     entities("supervised", supervised(counted("supervised")), sharding);
-    singleton("singletonManagerFree", ClusterSingletonManagerSettings.create(noLease("singleton")));
-    entities("free", counted("free"), ClusterShardingSettings.create(noLease("sharding")));
-    Config majority = changed("sharding", "coordinator-state.write-majority-plus = 3");
-    entities("majority", counted("majority"), ClusterShardingSettings.create(majority));
 
     assertThat(warnings).anyMatch(line -> line.contains("split-brain-resolver.stable-after"));
     untilWarned("/renamed/job", "\"/renamed/*\".mailbox");
     untilWarned("/supervised/", "withMailbox");
-    untilWarned("/singletonManagerFree", "pekko-raft.downing.lease");
-    untilWarned("/sharding/majority", "write-majority-plus = all");
-    untilWarned("/sharding/free", "pekko-raft.downing.lease");
     assertThat(warnings)
         .noneMatch(
             line -> line.matches(".*/(covered|careful|thing|sharded-|singletonManagerone).*"));
     assertThat(((ActorRefWithCell) covered).children().count(SettingsFromCodeIT::hasGate))
         .as("the singleton is gated, but not the manager's other child")
         .isOne();
+  }
+
+  @Test
+  void entities_and_singletons_that_could_run_twice_do_not_start_and_their_node_is_not_ready() {
+    String noLease = "use-lease = \"\"";
+    Config majority = changed("sharding", "coordinator-state.write-majority-plus = 3");
+    assertThat(health().ready()).isTrue();
+
+    assertRefused("free", ClusterShardingSettings.create(changed("sharding", noLease)), LEASE);
+    assertRefused("majority", ClusterShardingSettings.create(majority), "majority-plus = all");
+    String name = "singletonManagerFree";
+    ActorRef manager =
+        manager(name, ClusterSingletonManagerSettings.create(changed("singleton", noLease)));
+    untilRefused(name, LEASE, 1, () -> {});
+
+    nodes.until("the manager does not try again", manager::isTerminated);
+    assertThat(health().ready()).isFalse();
+    assertThat(health().toString()).contains("/sharding/free", LEASE);
+    nodes.untilAllAnswer(0);
+  }
+
+  private RaftHealth health() {
+    return PekkoRaft.get(nodes.get(0)).health().toCompletableFuture().join();
+  }
+
+  /** Waits for two refusals, to show that a second attempt does not start the entity either. */
+  private void assertRefused(String type, ClusterShardingSettings settings, String advice) {
+    ActorRef region = region(type, counted(type), settings);
+    untilRefused(type, advice, 2, () -> region.tell("one", ActorRef.noSender()));
+  }
+
+  private void untilRefused(String name, String advice, int times, Runnable attempt) {
+    nodes.until(
+        name + " starts or is refused",
+        () -> {
+          attempt.run();
+          return starts.containsKey(name)
+              || errors.stream()
+                      .filter(it -> it.contains("/" + name) && it.contains(advice))
+                      .count()
+                  >= times;
+        });
+    assertThat(starts).doesNotContainKey(name);
   }
 
   private static boolean hasGate(ActorRef actor) {
@@ -142,10 +196,6 @@ class SettingsFromCodeIT {
     nodes.until(
         "a warning names " + actor,
         () -> warnings.stream().anyMatch(line -> line.contains(actor) && line.contains(advice)));
-  }
-
-  private Config noLease(String section) {
-    return changed(section, "use-lease = \"\"");
   }
 
   private Config changed(String section, String setting) {
@@ -169,14 +219,17 @@ class SettingsFromCodeIT {
   }
 
   private ActorRef singleton(String name, ClusterSingletonManagerSettings settings) {
-    ActorRef manager =
-        system.systemActorOf(
-            ClusterSingletonManager.props(counted(name), PoisonPill.getInstance(), settings), name);
+    ActorRef manager = manager(name, settings);
     nodes.until(name + " runs", () -> starts.containsKey(name));
     return manager;
   }
 
-  private ActorRef entities(String type, Props props, ClusterShardingSettings settings) {
+  private ActorRef manager(String name, ClusterSingletonManagerSettings settings) {
+    return system.systemActorOf(
+        ClusterSingletonManager.props(counted(name), PoisonPill.getInstance(), settings), name);
+  }
+
+  private ActorRef region(String type, Props props, ClusterShardingSettings settings) {
     ShardRegion.MessageExtractor extractor =
         new ShardRegion.HashCodeMessageExtractor(1) {
           @Override
@@ -184,7 +237,11 @@ class SettingsFromCodeIT {
             return message.toString();
           }
         };
-    ActorRef region = ClusterSharding.get(system).start(type, props, settings, extractor);
+    return ClusterSharding.get(system).start(type, props, settings, extractor);
+  }
+
+  private ActorRef entities(String type, Props props, ClusterShardingSettings settings) {
+    ActorRef region = region(type, props, settings);
     region.tell("one", ActorRef.noSender());
     nodes.until(type + " runs", () -> starts.containsKey(type));
     return region;

@@ -3,8 +3,6 @@ package io.pekkoraft.downing.actor;
 import static io.pekkoraft.downing.actor.GatedSystems.INCLUDE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.Expulsion.Cause;
@@ -28,7 +26,6 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
-import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.event.EventStream;
 import org.apache.pekko.remote.RARP;
@@ -112,13 +109,12 @@ class DowningIT {
   /**
    * {@code Gate.stopWork} stops the actors that depend on the node's lease. This must include a
    * singleton in a handover, although Pekko's singleton manager releases the singleton's lease as
-   * soon as the handover begins. A singleton that is configured without a lease must keep running,
-   * because its manager would not restart it if it were stopped.
+   * soon as the handover begins.
    */
   @Test
   @Tag("slow")
   @Tag("pekko-internals")
-  void the_gate_stops_a_singleton_in_a_handover_but_not_one_that_uses_no_lease() {
+  void the_gate_stops_a_singleton_in_a_handover() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(1, INCLUDE + nodes.members(0));
       ActorSystem<?> system = nodes.get(0);
@@ -132,23 +128,12 @@ class DowningIT {
       ClusterSingleton singletons = ClusterSingleton.get(system);
       singletons.init(SingletonActor.of(singleton, "draining")).tell("who");
       ActorRef<String> draining = running.receiveMessage(Duration.ofMinutes(1));
-      Config withoutLease =
-          ConfigFactory.parseString("singleton.use-lease = \"\"")
-              .withFallback(system.settings().config().getConfig("pekko.cluster"));
-      singletons
-          .init(
-              SingletonActor.of(singleton, "other")
-                  .withSettings(ClusterSingletonSettings.fromConfig(withoutLease)))
-          .tell("who");
-      ActorRef<String> other = running.receiveMessage(Duration.ofMinutes(1));
 
       Gate gate = Gate.of(system);
       gate.release(new LeasePaths(system).ofManager(draining.path().parent()));
       gate.stopWork(0);
 
       running.expectTerminated(draining, Duration.ofSeconds(20));
-      other.tell("who");
-      running.expectMessage(Duration.ofSeconds(20), other);
     }
   }
 
