@@ -1,5 +1,6 @@
 package io.pekkoraft.downing.actor;
 
+import com.typesafe.config.Config;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses to start entities and singletons whose settings would let them run twice, and warns of
- * those that lack the {@link Gate}. It inspects actors as Pekko creates their mailboxes, because
- * {@link GateCheck} cannot see settings made in code. Thread-safe.
+ * Refuses to start entities and singletons whose settings would let them run twice or be forgotten,
+ * and warns of those that lack the {@link Gate}. It inspects actors as Pekko creates their
+ * mailboxes, because {@link GateCheck} cannot see settings made in code. Thread-safe.
  */
 final class ActorCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -64,6 +65,15 @@ final class ActorCheck {
       requireLease(shard, region, names.ofShard(shard.path()));
       requireCoordinatorWrites(shard, region);
       accept(entity, region);
+    }
+  }
+
+  /**
+   * @throws ConfigurationException if the shard must not remember its entities in the journal
+   */
+  void onEventSourcedStore(ActorRef shard, Config config) {
+    if (GateCheck.leavesStoreToInclude(config)) {
+      throw refuse(shard, shard.path().parent(), GateCheck.NAME_THE_STORE);
     }
   }
 

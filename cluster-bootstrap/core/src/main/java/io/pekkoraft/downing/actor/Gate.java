@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
@@ -21,8 +20,6 @@ import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets entities and singletons run only while the node holds its lease. The gate controls all
@@ -31,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class Gate implements Extension {
-  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
   private static final ExtensionId<Gate> ID =
       new ExtensionId<>() {
         @Override
@@ -48,7 +44,6 @@ final class Gate implements Extension {
   private final Map<String, Request> wanted = new HashMap<>();
   private final Map<String, Runnable> held = new HashMap<>();
   private final PauseBudget budget;
-  private final AtomicBoolean hasWarnedOfStore = new AtomicBoolean();
   private final OrderlyStop stop;
   private final LeasePaths names;
   private final LocalWork work;
@@ -113,6 +108,13 @@ final class Gate implements Extension {
       work.addManager(parent);
     }
     actors.add(actor);
+  }
+
+  /**
+   * Throws if {@link ActorCheck} refuses the shard's event-sourced store of remembered entities.
+   */
+  void onEventSourcedStore(ActorRef store) {
+    check.onEventSourcedStore(((InternalActorRef) store).getParent(), system.settings().config());
   }
 
   void remove(ActorRef actor) {
@@ -186,23 +188,6 @@ final class Gate implements Extension {
     if (present == State.ENDED && !stop.isUnderWay()) {
       // The gate never opens again, so the remaining actors would block the shutdown.
       actors.stream().filter(killed::add).forEach(system.classicSystem()::stop);
-    }
-  }
-
-  /**
-   * Warns once if {@code pekko-raft-cluster.conf} has changed the store of remembered entities.
-   * Entities that were remembered in the default store then no longer start.
-   */
-  void warnOfRememberedEntities() {
-    String store = "pekko.cluster.sharding.remember-entities-store";
-    if (SettingOrigins.isIncluded(system.settings().config(), store)
-        && !hasWarnedOfStore.getAndSet(true)) {
-      LOG.warn(
-          "{} sets {} = eventsourced, so entities that were remembered in Pekko's default store,"
-              + " ddata, do not start. To end this warning, set it to eventsourced or ddata below"
-              + " the include.",
-          SettingOrigins.INCLUDE,
-          store);
     }
   }
 

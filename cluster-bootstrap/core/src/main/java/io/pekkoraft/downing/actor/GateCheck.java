@@ -26,6 +26,16 @@ final class GateCheck {
   static final String LEASE = "pekko-raft.downing.lease";
   private static final String SINGLETONS = "singletonManager";
   private static final String GUARDIAN = "pekko.cluster.sharding.guardian-name";
+  private static final String REMEMBER = "pekko.cluster.sharding.remember-entities";
+  private static final String STORE = REMEMBER + "-store";
+  private static final String STORE_MODE = "pekko.cluster.sharding.state-store-mode";
+
+  static final String NAME_THE_STORE =
+      ("%s changes the store of remembered entities, and those in the former store would not start"
+           + " again. Below the include, write %s = ddata if they are in Pekko's default store. Set"
+           + " it to eventsourced if there are none yet, or if they were remembered with this"
+           + " include")
+          .formatted(SettingOrigins.INCLUDE, STORE);
 
   private GateCheck() {}
 
@@ -66,6 +76,19 @@ final class GateCheck {
         "failure-detector.implementation-class",
         ExpulsionDetector.class.getName(),
         "Pekko would be slow to remove an expelled node");
+    if (config.hasPath(REMEMBER) && config.getBoolean(REMEMBER) && leavesStoreToInclude(config)) {
+      throw new ConfigurationException(NAME_THE_STORE + ".");
+    }
+  }
+
+  /**
+   * Returns true if only the include selects the store of remembered entities. A node cannot tell
+   * which store has them, so the application must say it. In the mode {@code persistence}, Pekko
+   * ignores that setting.
+   */
+  static boolean leavesStoreToInclude(Config config) {
+    return SettingOrigins.isIncluded(config, STORE)
+        && !(config.hasPath(STORE_MODE) && config.getString(STORE_MODE).equals("persistence"));
   }
 
   /**
@@ -94,10 +117,6 @@ final class GateCheck {
         "{} decides these settings: {}",
         SettingOrigins.INCLUDE,
         String.join(", ", SettingOrigins.included(config)));
-    String remember = "pekko.cluster.sharding.remember-entities";
-    if (config.hasPath(remember) && config.getBoolean(remember)) {
-      Gate.of(system).warnOfRememberedEntities();
-    }
   }
 
   static List<String> unusedResolverSettings(Config config) {

@@ -23,7 +23,8 @@ import scala.Option;
 public final class GatedMailbox
     implements MailboxType, ProducesMessageQueue<GatedMailbox.GatedQueue> {
 
-  private static final String STORE = "RememberEntitiesStore";
+  private static final String STORE =
+      "org.apache.pekko.cluster.sharding.internal.EventSourcedRememberEntitiesShardStore";
   private static final String STOPPER = "HandOffStopper";
 
   private final ChosenMailbox chosen = new ChosenMailbox();
@@ -35,8 +36,8 @@ public final class GatedMailbox
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
     ActorRef actor = owner.get();
     Gate gate = Gate.of(Adapter.toTyped(system.get()));
-    if (servesShard(actor) && actor.path().name().equals(STORE)) {
-      gate.warnOfRememberedEntities();
+    if (LocalWork.className(actor).equals(STORE)) {
+      gate.onEventSourcedStore(actor);
     }
     if (tracksOldestMember(actor) || servesShard(actor)) {
       return new UnboundedDequeBasedMailbox().create(owner, system);

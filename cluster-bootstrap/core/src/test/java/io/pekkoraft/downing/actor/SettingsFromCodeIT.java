@@ -55,6 +55,8 @@ class SettingsFromCodeIT {
       pekko.actor.deployment."/renamed/singleton".mailbox = pekko-raft.downing.mailbox
       pekko.actor.deployment."/covered/*".mailbox = pekko-raft.downing.mailbox
       pekko.cluster.split-brain-resolver.stable-after = 1 m
+      pekko.cluster.sharding.distributed-data.durable.keys = []
+      pekko.persistence.journal.plugin = pekko.persistence.journal.inmem
       """;
 
   private final Map<String, Integer> starts = new ConcurrentHashMap<>();
@@ -161,6 +163,16 @@ class SettingsFromCodeIT {
     assertThat(health().ready()).isFalse();
     assertThat(health().toString()).contains("/sharding/free", LEASE);
     nodes.untilAllAnswer(0);
+  }
+
+  @Test
+  void entities_that_code_remembers_do_not_start_with_a_store_that_only_the_include_chose() {
+    var included = ClusterShardingSettings.create(system).withRememberEntities(true);
+    assertRefused("included", included, "remember-entities-store = ddata");
+    assertThat(health().ready()).isFalse();
+
+    Config ddata = changed("sharding", "remember-entities = on, remember-entities-store = ddata");
+    entities("chosen", counted("chosen"), ClusterShardingSettings.create(ddata));
   }
 
   private RaftHealth health() {

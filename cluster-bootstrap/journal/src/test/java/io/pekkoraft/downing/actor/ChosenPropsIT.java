@@ -78,6 +78,7 @@ class ChosenPropsIT {
         INCLUDE
             + "include classpath(\"pekko-raft-journal.conf\")\n"
             + "pekko.cluster.sharding.remember-entities = on\n"
+            + "pekko.cluster.sharding.remember-entities-store = eventsourced\n"
             + "own.mailbox-type = \"%s\"\n".formatted(OwnMailbox.class.getName())
             + "urgent { type = Dispatcher, executor = fork-join-executor }\n"
             + "urgent.mailbox-requirement = \"%s\"\n"

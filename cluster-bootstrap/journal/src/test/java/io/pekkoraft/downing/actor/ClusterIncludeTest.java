@@ -2,6 +2,7 @@ package io.pekkoraft.downing.actor;
 
 import static io.pekkoraft.downing.actor.GatedSystems.INCLUDE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
@@ -160,6 +161,23 @@ class ClusterIncludeTest {
 
   @ParameterizedTest
   @CsvSource({
+    "remember-entities-store = eventsourced",
+    "remember-entities-store = ddata",
+    "state-store-mode = persistence"
+  })
+  void entities_can_be_remembered_if_the_include_does_not_decide_their_store(String setting) {
+    String remembering = "pekko.cluster.sharding { remember-entities = on, %s }".formatted(setting);
+    ActorTestKit kit =
+        ActorTestKit.create(load(INCLUDE + "pekko-raft.downing.mode = off\n" + remembering));
+    try {
+      assertThatNoException().isThrownBy(() -> GateCheck.require(kit.system()));
+    } finally {
+      kit.shutdownTestKit();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "actor.deployment.\"/sharding/Cart\".dispatcher = mine, /sharding/Cart/*/*",
     "actor.deployment.\"/singletonManagerBilling/*\".mailbox = mine, /singletonManagerBilling/*",
     "actor.deployment.\"/*/workers\".dispatcher = mine, /singletonManager*/*",
@@ -169,6 +187,7 @@ class ClusterIncludeTest {
     "cluster.sharding.coordinator-singleton.use-lease = mine, coordinator-singleton.use-lease",
     "cluster.sharding.coordinator-state.write-majority-plus = 3, write-majority-plus must be",
     "cluster.sharded-daemon-process.sharding.use-lease = mine, process.sharding.use-lease",
+    "cluster.sharding.remember-entities = on, remember-entities-store = ddata",
     "cluster.failure-detector.implementation-class = Mine, implementation-class must be"
   })
   void a_setting_that_downing_cannot_work_with_is_refused(String setting, String advice) {

@@ -426,6 +426,7 @@ class DowningIT {
           3,
           INCLUDE
               + "include classpath(\"pekko-raft-journal.conf\")\n"
+              + "pekko.cluster.sharding.remember-entities-store = eventsourced\n"
               + "pekko.cluster.sharding.remember-entities = on");
       nodes.untilAllRun();
       nodes.link(false, 0, 1, 2);
