@@ -5,6 +5,7 @@ import io.pekkoraft.cluster.config.Development;
 import io.pekkoraft.cluster.config.PluginReport;
 import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.persistence.wal.DefaultJournalCheck;
+import io.pekkoraft.transport.tls.OpenRemoting;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -12,7 +13,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Starts the {@link PekkoRaft} extension together with the actor system if a system service,
- * downing or development mode is enabled, and does nothing otherwise. This class is always
+ * downing or development mode is enabled, and starts nothing otherwise. This class is always
  * registered, because {@code reference.conf} adds it to Pekko's list of extensions. If only the
  * configuration file of a feature added it, the final list would depend on how the application
  * merges and resolves its configuration files.
@@ -32,6 +33,7 @@ public final class EarlyStart extends ExtensionId<Extension> {
   public Extension createExtension(ActorSystem<?> system) {
     DefaultJournalCheck.require(system.classicSystem());
     if (!isWanted(system)) {
+      OpenRemoting.warnOfUnusedSecret(system);
       return new Extension() {};
     }
     PekkoRaft raft = PekkoRaft.get(system);

@@ -140,6 +140,7 @@ class SecretTest {
 
   /** Two members need each other for every command. */
   @Test
+  @Tag("pekko-internals")
   void a_group_turns_the_secret_on_and_replaces_it_by_rolling_restarts() throws Exception {
     try (Systems systems = new Systems(temp, "a", "b")) {
       roll(systems, List.of("a", "b"), "", () -> {});
@@ -207,6 +208,24 @@ class SecretTest {
       assertThat(systems.data("a")).doesNotExist();
       assertThatThrownBy(() -> DistantGroup.at(system, "counter", address(systems, "a")))
           .hasMessageContaining("PEKKO_RAFT_SECRET");
+    }
+  }
+
+  @Test
+  void a_secret_without_the_include_is_reported_at_the_start_and_refused_at_the_first_use() {
+    try (Systems systems = new Systems(temp, "a")) {
+      ActorSystem<?> system = systems.start("a", "pekko-raft.secret.file = raft-secret");
+      assertThat(log).anyMatch(line -> line.contains("runs in plain text"));
+      assertThatThrownBy(() -> PekkoRaft.get(system)).hasMessageContaining(INCLUDE.strip());
+    }
+  }
+
+  @Test
+  void includes_in_the_wrong_order_are_refused_with_the_right_one() throws Exception {
+    String settings = with(OLD, "refuse") + "include classpath(\"pekko-raft-application.conf\")";
+    try (Systems systems = new Systems(temp, "a")) {
+      assertThatThrownBy(() -> PekkoRaft.get(systems.start("a", settings)))
+          .hasMessageContaining("below pekko-raft's other includes");
     }
   }
 

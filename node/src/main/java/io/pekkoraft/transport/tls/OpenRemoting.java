@@ -70,6 +70,19 @@ public final class OpenRemoting {
     }
   }
 
+  /**
+   * Warns if an actor system ignores the secret. It is only refused once it uses pekko-raft,
+   * because the variable may be meant for another actor system of the process.
+   */
+  public static void warnOfUnusedSecret(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    if (listens((ExtendedActorSystem) system.classicSystem())
+        && !Tls.isEnabled(config)
+        && GroupSecret.isGiven(config, System.getenv())) {
+      LOG.warn("{}.", unusedSecret("remoting at " + system.address() + " runs in plain text"));
+    }
+  }
+
   /** A simulated process has an address, but no socket. */
   public static boolean listens(ExtendedActorSystem system) {
     return system.provider() instanceof RemoteActorRefProvider;
@@ -114,10 +127,18 @@ public final class OpenRemoting {
   }
 
   private static void checkKeyStores(ExtendedActorSystem system, Config config) {
-    if (GroupSecret.isGiven(config, System.getenv())) {
-      LOG.warn("{}.", unusedSecret("remoting is configured for key stores"));
+    boolean hasSecret = GroupSecret.isGiven(config, System.getenv());
+    String unused = unusedSecret("remoting is configured for key stores");
+    SSLEngineProvider provider;
+    try {
+      provider = Tls.provider(system);
+    } catch (IllegalStateException noStores) {
+      // Probably a later include has replaced the provider of pekko-raft-secret.conf.
+      throw hasSecret ? new IllegalStateException(unused, noStores) : noStores;
     }
-    SSLEngineProvider provider = Tls.provider(system);
+    if (hasSecret) {
+      LOG.warn("{}.", unused);
+    }
     if (provider != null && !provider.createServerSSLEngine("localhost", 0).getNeedClientAuth()) {
       refuseIfExposed(
           config,

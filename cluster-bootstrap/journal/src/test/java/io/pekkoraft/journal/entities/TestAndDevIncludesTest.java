@@ -45,6 +45,11 @@ class TestAndDevIncludesTest {
   private static final EntityTypeKey<Cart.Add> CARTS = EntityTypeKey.create(Cart.Add.class, "Cart");
   private static final String TEST = "include classpath(\"pekko-raft-test.conf\")\n";
   private static final String DEV = "include classpath(\"pekko-raft-dev.conf\")\n";
+  private static final String SECRET =
+      """
+      include classpath("pekko-raft-secret.conf")
+      pekko-raft.secret.file = "/only/in/production"
+      """;
   private static final String INCLUDES =
       """
       include classpath("pekko-raft-journal.conf")
@@ -125,8 +130,8 @@ class TestAndDevIncludesTest {
   }
 
   @Test
-  void the_test_config_ignores_the_production_port_and_data_directory() {
-    assertEntityRunsWithoutRaft(production() + TEST);
+  void the_test_config_ignores_the_production_port_secret_and_data_directory() {
+    assertEntityRunsWithoutRaft(production() + SECRET + TEST);
   }
 
   @Test
@@ -203,6 +208,7 @@ class TestAndDevIncludesTest {
             pekko-raft.autopilot.preferred-leaders = [a]
             pekko-raft.backup { every = 1 hour, directory = ${NO_SUCH_DIRECTORY} }
             """
+            + SECRET
             + dev();
     ActorTestKit first = start(application);
     assertThat(add(first, sharded(first), "tea")).containsExactly("tea");
