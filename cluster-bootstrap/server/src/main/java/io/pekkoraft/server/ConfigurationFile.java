@@ -5,13 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigIncludeContext;
+import com.typesafe.config.ConfigIncluder;
+import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigParseable;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.cluster.OperatorException;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URL;
 import java.nio.ByteBuffer;
@@ -19,9 +25,13 @@ import java.nio.CharBuffer;
 import java.nio.charset.CoderResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,10 +43,14 @@ public final class ConfigurationFile {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFile.class);
   private static final Pattern SECRET = Pattern.compile("(?i)passw|secret|token|-----BEGIN");
 
+  private static final int MAX_BYTES = 1 << 20;
+  private static final int MAX_DEPTH = 100;
+
   private ConfigurationFile() {}
 
   /**
-   * @throws OperatorException if the file or an included file is missing or not UTF-8
+   * @throws OperatorException if the file or an included file is missing, too large, nested too
+   *     deeply or not UTF-8
    */
   public static Config read(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
@@ -44,6 +58,9 @@ public final class ConfigurationFile {
     }
     requireUtf8(file);
     Config config = parse(file);
+    if (isDeeperThan(config.root(), MAX_DEPTH)) {
+      throw tooDeep(file);
+    }
     Set<Path> included = new TreeSet<>();
     collectFiles(config.root(), included);
     included.forEach(ConfigurationFile::requireUtf8);
@@ -53,7 +70,12 @@ public final class ConfigurationFile {
   private static Config parse(Path file) {
     try {
       return ConfigFactory.parseFile(
-          file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
+          file.toFile(),
+          ConfigParseOptions.defaults()
+              .setAllowMissing(false)
+              .setIncluder(new SmallIncludes(null)));
+    } catch (StackOverflowError recursive) {
+      throw tooDeep(file);
     } catch (ConfigException.Parse malformed) {
       // Typesafe Config's message quotes the text around the mistake, and that text may be secret.
       ConfigOrigin at = malformed.origin();
@@ -66,6 +88,64 @@ public final class ConfigurationFile {
               + at.lineNumber()
               + ", which is not shown because it may hold a secret. Put a value with special"
               + " characters in double quotes");
+    }
+  }
+
+  private static boolean isDeeperThan(ConfigValue value, int levels) {
+    return levels < 0 || parts(value).stream().anyMatch(part -> isDeeperThan(part, levels - 1));
+  }
+
+  /** Returns the members or elements of a value, as far as they are known before it is resolved. */
+  private static Collection<ConfigValue> parts(ConfigValue value) {
+    try {
+      return value instanceof ConfigObject object
+          ? object.values()
+          : value instanceof ConfigList list ? list : List.of();
+    } catch (ConfigException.NotResolved mergedWithVariable) {
+      return List.of();
+    }
+  }
+
+  private static OperatorException tooDeep(Path file) {
+    return wrong(
+        file, "is nested more than " + MAX_DEPTH + " levels deep; check that it is the right file");
+  }
+
+  private static void requireSmall(File file) {
+    if (file.length() > MAX_BYTES) {
+      throw tooLarge(file.toPath());
+    }
+  }
+
+  private static OperatorException tooLarge(Path file) {
+    return wrong(file, "has more than " + MAX_BYTES + " bytes; check that it is the right file");
+  }
+
+  /** Checks the size of each included file before it is parsed. */
+  private record SmallIncludes(@Nullable ConfigIncluder usual)
+      implements ConfigIncluder, ConfigIncluderFile {
+    private static final List<String> EXTENSIONS = List.of("", ".conf", ".json", ".properties");
+
+    @Override
+    public ConfigIncluder withFallback(ConfigIncluder fallback) {
+      return usual == null ? new SmallIncludes(fallback) : this;
+    }
+
+    @Override
+    public ConfigObject include(ConfigIncludeContext context, String name) {
+      for (String extension : EXTENSIONS) {
+        ConfigParseable found = context.relativeTo(name + extension);
+        if (found != null && found.origin().filename() != null) {
+          requireSmall(new File(found.origin().filename()));
+        }
+      }
+      return Objects.requireNonNull(usual).include(context, name);
+    }
+
+    @Override
+    public ConfigObject includeFile(ConfigIncludeContext context, File file) {
+      EXTENSIONS.forEach(extension -> requireSmall(new File(file + extension)));
+      return ConfigFactory.parseFileAnySyntax(file, context.parseOptions()).root();
     }
   }
 
@@ -110,19 +190,18 @@ public final class ConfigurationFile {
     if (url != null && "file".equals(url.getProtocol())) {
       files.add(Path.of(URI.create(url.toString())));
     }
-    if (value instanceof ConfigObject object) {
-      object.values().forEach(member -> collectFiles(member, files));
-    } else if (value instanceof ConfigList list) {
-      list.forEach(element -> collectFiles(element, files));
-    }
+    parts(value).forEach(part -> collectFiles(part, files));
   }
 
   private static void requireUtf8(Path file) {
     byte[] bytes;
-    try {
-      bytes = Files.readAllBytes(file);
+    try (InputStream content = Files.newInputStream(file)) {
+      bytes = content.readNBytes(MAX_BYTES + 1);
     } catch (IOException failed) {
       throw wrong(file, "cannot be read: " + failed);
+    }
+    if (bytes.length > MAX_BYTES) {
+      throw tooLarge(file);
     }
     if (bytes.length > 1 && (isMark(bytes, 0xFE, 0xFF) || isMark(bytes, 0xFF, 0xFE))) {
       throw wrong(file, "is saved as UTF-16; save it as UTF-8");

@@ -161,6 +161,21 @@ class ConfigurationLoaderTest {
   }
 
   @Test
+  void a_file_that_is_too_large_or_too_deep_is_rejected_also_if_it_is_included()
+      throws IOException {
+    Path file = temporary.resolve("odd.conf");
+    Path including = Files.writeString(temporary.resolve("including.conf"), "include \"odd\"");
+    Files.write(file, new byte[(1 << 20) + 1]);
+    assertRefused(file, "odd.conf has more than 1048576 bytes");
+    assertRefused(including, "odd.conf has more than 1048576 bytes");
+    for (int levels : new int[] {101, 50_000}) {
+      Files.writeString(file, "x " + "{ a ".repeat(levels) + "= 1" + " }".repeat(levels));
+      assertRefused(file, "is nested more than 100 levels deep");
+      assertRefused(including, "is nested more than 100 levels deep");
+    }
+  }
+
+  @Test
   void a_shared_configuration_file_can_be_included() throws IOException {
     String shared = Page.of("docs/node.md").blocks("hocon").get(0);
     Path token = Files.writeString(temporary.resolve("token"), "0123456789abcdef".repeat(4));
