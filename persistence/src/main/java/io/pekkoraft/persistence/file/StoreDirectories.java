@@ -29,12 +29,13 @@ public final class StoreDirectories {
    * @param all the actor system's configuration
    * @param section the configuration path of that section, for the error message
    * @param inDataDirectory the name of the store's default subdirectory in the data directory
-   * @throws IllegalArgumentException if neither the store's directory nor the data directory is set
+   * @throws IllegalArgumentException if neither the store's directory nor the data directory is
+   *     set, or if {@link DirectorySetting} refuses the one that is
    */
   public static Path of(Config plugin, Config all, String section, String inDataDirectory) {
     String directory = plugin.getString("directory");
     if (!directory.isBlank()) {
-      return Path.of(directory).toAbsolutePath().normalize();
+      return DirectorySetting.parse(section + ".directory", directory).normalize();
     }
     String data = all.hasPath(DATA_DIR) ? all.getString(DATA_DIR) : "";
     if (data.isBlank()) {
@@ -47,6 +48,6 @@ public final class StoreDirectories {
               + inDataDirectory
               + "'");
     }
-    return Path.of(data).resolve(inDataDirectory).toAbsolutePath().normalize();
+    return DirectorySetting.parse(DATA_DIR, data).resolve(inDataDirectory).normalize();
   }
 }
