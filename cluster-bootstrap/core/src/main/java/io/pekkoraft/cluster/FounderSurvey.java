@@ -3,6 +3,7 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteAnswer.Founder;
 import io.pekkoraft.cluster.remote.RemoteAnswer.Founder.Stage;
+import io.pekkoraft.cluster.remote.RemoteAnswer.Uninitialized;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,26 @@ record FounderSurvey(
         .flatMap(answer -> answer.groups().keySet().stream())
         .distinct()
         .filter(group -> !exists(group))
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the data directories that are not initialized, by their node. */
+  Map<NodeId, Uninitialized> uninitialized() {
+    Map<NodeId, Uninitialized> all = new TreeMap<>();
+    answers.forEach(
+        (id, answer) -> Stream.ofNullable(answer.uninitialized()).forEach(it -> all.put(id, it)));
+    return all;
+  }
+
+  /**
+   * Returns the groups whose founders the application has named, and that form by themselves once
+   * the data directories are initialized.
+   */
+  List<String> withNamedFounders() {
+    return uninitialized().values().stream()
+        .flatMap(directory -> directory.waiting().stream())
+        .distinct()
         .sorted()
         .toList();
   }

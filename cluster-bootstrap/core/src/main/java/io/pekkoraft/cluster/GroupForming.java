@@ -3,10 +3,12 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.InitMark;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
+import io.pekkoraft.cluster.remote.RemoteAnswer.Uninitialized;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
@@ -20,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +38,11 @@ import org.slf4j.event.Level;
  * Forms groups on request, for {@code raft init} and {@link PekkoRaft#form}. It asks all founders,
  * and permits them to form a group only if each founder has a member that waits for that group to
  * be formed. The permission names those members' data directories. This class keeps sending it to
- * the founders until one of them runs the group. Safe to use from any thread.
+ * the founders until one of them runs the group.
+ *
+ * <p>{@code raft init} also initializes the founders' data directories ({@link InitMark}), so that
+ * all further groups form by themselves. A request for one named group does not: applications make
+ * it whenever they create a group, also after a loss of disks. Safe to use from any thread.
  */
 final class GroupForming implements RemoteAdmin.Forming {
   private static final Logger LOG = LoggerFactory.getLogger(GroupForming.class);
@@ -59,7 +67,13 @@ final class GroupForming implements RemoteAdmin.Forming {
     if (data == null) {
       return new RemoteAnswer.Groups(List.of(), "");
     }
+    LocalNode self = data.owner();
+    InitMark mark = here.init();
+    if (!mark.isInitialized() && question.initialized().contains(self.incarnation())) {
+      here.mayBlock().execute(mark::initialize);
+    }
     Set<String> named = new HashSet<>(question.groups());
+    Set<String> waiting = new TreeSet<>();
     Map<String, RemoteAnswer.Founder> members = new TreeMap<>();
     groups
         .byName()
@@ -69,25 +83,32 @@ final class GroupForming implements RemoteAdmin.Forming {
               if (founders != null) {
                 member.permitToForm(founders);
               }
+              if (member.waitsWithNamedFounders()) {
+                waiting.add(name);
+              }
               if (named.isEmpty() ? member.isOnAllProcesses() : named.contains(name)) {
                 members.put(name, member.asFounder());
               }
             });
-    LocalNode self = data.owner();
-    return new RemoteAnswer.Founding(self.cluster(), self.id(), self.witness(), members);
+    return new RemoteAnswer.Founding(
+        self.cluster(),
+        self.id(),
+        self.witness(),
+        members,
+        mark.isInitialized() ? null : new Uninitialized(self.incarnation(), List.copyOf(waiting)));
   }
 
   // --- as the process that is asked to form groups
 
   @Override
   public CompletionStage<RemoteAnswer.Init> answer(RemoteQuestion.Init question) {
-    Request request = new Request(here.list().ids(), question.timeout());
+    Request request = new Request(here.list().ids(), question.timeout(), true);
     return question.groups().isEmpty() ? request.plan() : request.form(question.groups());
   }
 
   /** Implements {@link PekkoRaft#form(Duration)}. */
   CompletionStage<List<String>> formAll(Duration timeout) {
-    Request request = new Request(here.list().ids(), timeout);
+    Request request = new Request(here.list().ids(), timeout, true);
     return orFail(
         request
             .repeat(request::plan)
@@ -100,7 +121,7 @@ final class GroupForming implements RemoteAdmin.Forming {
 
   /** Implements {@link PekkoRaft#form(String, Collection, Duration)}. */
   CompletionStage<Done> form(String group, List<NodeId> founders, Duration timeout) {
-    return orFail(new Request(founders, timeout).form(List.of(group)))
+    return orFail(new Request(founders, timeout, false).form(List.of(group)))
         .thenApply(formed -> Done.done());
   }
 
@@ -120,8 +141,16 @@ final class GroupForming implements RemoteAdmin.Forming {
     private final List<NodeId> founders;
     private final long deadline;
     private final Map<String, Configuration> permitted = new TreeMap<>();
+    private final boolean initializes;
 
-    Request(List<NodeId> founders, Duration timeout) {
+    /** The directories to initialize. They are chosen once, so a disk that is lost later waits. */
+    private final List<Long> initialized = new ArrayList<>();
+
+    /** The groups that need no permission, because they wait only for those directories. */
+    private final Set<String> released = new TreeSet<>();
+
+    Request(List<NodeId> founders, Duration timeout, boolean initializes) {
+      this.initializes = initializes;
       this.founders = founders;
       this.deadline = scheduler.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
     }
@@ -165,10 +194,13 @@ final class GroupForming implements RemoteAdmin.Forming {
       return survey(List.of())
           .thenApply(
               survey -> {
-                List<String> formable = survey.unformed().stream().filter(survey::canForm).toList();
+                List<String> named = survey.withNamedFounders();
+                Set<String> all = new TreeSet<>(survey.silences().isEmpty() ? named : List.of());
+                survey.unformed().stream().filter(survey::canForm).forEach(all::add);
+                List<String> formable = List.copyOf(all);
                 List<String> obstacles = new ArrayList<>(survey.obstacles(survey.unformed()));
                 survey.answers().values().stream()
-                    .filter(answer -> answer.groups().isEmpty())
+                    .filter(answer -> answer.groups().isEmpty() && named.isEmpty())
                     .forEach(
                         answer -> obstacles.add("'" + answer.node() + "' has not started a group"));
                 return result(formable, obstacles, survey.backups(formable));
@@ -186,18 +218,36 @@ final class GroupForming implements RemoteAdmin.Forming {
     private RemoteAnswer.Init permit(List<String> wanted, FounderSurvey survey) {
       List<String> open = wanted.stream().filter(group -> !survey.exists(group)).toList();
       permitted.keySet().retainAll(new HashSet<>(open));
-      for (String group : open) {
+      if (initializes && survey.silences().isEmpty()) {
+        released.addAll(survey.withNamedFounders());
+      }
+      released.retainAll(new HashSet<>(open));
+      List<String> others = open.stream().filter(group -> !released.contains(group)).toList();
+      for (String group : others) {
         if (!permitted.containsKey(group) && survey.canForm(group)) {
           logPermission(group, survey.backups(List.of(group)));
           permitted.put(group, survey.founders(group));
         }
       }
-      List<String> obstacles = new ArrayList<>(open.isEmpty() ? List.of() : survey.obstacles(open));
-      if (!permitted.isEmpty()) {
+      List<String> obstacles =
+          new ArrayList<>(open.isEmpty() ? List.of() : survey.obstacles(others));
+      List<String> begun = Stream.concat(permitted.keySet().stream(), released.stream()).toList();
+      if (!begun.isEmpty()) {
+        if (initializes && initialized.isEmpty()) {
+          survey.uninitialized().values().forEach(it -> initialized.add(it.incarnation()));
+        }
         obstacles.add(
             "the founders have not finished forming [%s]. Their logs say what they wait for"
-                .formatted(GroupNames.brief(List.copyOf(permitted.keySet()))));
+                .formatted(GroupNames.brief(begun)));
       }
+      survey
+          .uninitialized()
+          .forEach(
+              (id, directory) -> {
+                if (initialized.contains(directory.incarnation())) {
+                  obstacles.add("'" + id + "' has not recorded this in its data directory yet");
+                }
+              });
       return result(wanted.stream().filter(survey::exists).toList(), obstacles, List.of());
     }
 
@@ -219,7 +269,8 @@ final class GroupForming implements RemoteAdmin.Forming {
     }
 
     private CompletionStage<FounderSurvey> survey(List<String> names) {
-      RemoteQuestion question = new RemoteQuestion.Founding(names, new TreeMap<>(permitted));
+      RemoteQuestion question =
+          new RemoteQuestion.Founding(names, new TreeMap<>(permitted), List.copyOf(initialized));
       // Each question times out before the whole request does, so that the request's result can
       // name the founders that did not answer.
       Duration askTimeout = Collections.min(List.of(left().dividedBy(2), ANSWERS_WITHIN));

@@ -256,6 +256,11 @@ public final class LocalGroups {
     members.values().forEach(member -> member.takeNoPart(reason));
   }
 
+  /** Lets each member that waits decide again whether it may form its group. */
+  synchronized void reconsider() {
+    members.values().forEach(LocalMember::reconsider);
+  }
+
   void backupTroubled(String group, String reason) {
     LocalMember member = members.get(group);
     if (member != null) {

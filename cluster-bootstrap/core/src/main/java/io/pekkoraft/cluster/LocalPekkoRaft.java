@@ -25,6 +25,7 @@ import io.pekkoraft.cluster.config.RemotingRequirements;
 import io.pekkoraft.cluster.directory.AddressFile;
 import io.pekkoraft.cluster.directory.ClientDirectory;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.InitMark;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.Ownership;
 import io.pekkoraft.cluster.directory.RestoreMark;
@@ -116,6 +117,9 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             address.list(configuration),
             book,
             joins(system),
+            data == null
+                ? InitMark.NONE
+                : InitMark.open(data, ConfigurationReader.needsInit(system)),
             members -> admit(addresses.get(), members),
             () -> isEnding,
             mark == null ? WriteGate.OPEN : mark,
@@ -124,6 +128,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             new ConcurrentSkipListSet<>());
     restoreCheck = data == null || mark == null ? null : RestoreCheck.begin(here, data, mark);
     groups = new LocalGroups(here, data, restoreCheck);
+    here.init().onChange(() -> here.mayBlock().execute(groups::reconsider));
     forming = new GroupForming(here, groups);
     coordination = new CoordinationGroup(here, groups);
 
@@ -156,7 +161,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     Config config = system.settings().config();
     NodeConfiguration configuration = NodeConfiguration.of(config);
     if (Development.isOn(config)) {
-      Development.prepare(configuration);
+      Development.prepare(system, configuration);
     }
     BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
     boolean expectsFetches = FetchedBackups.interval(config).isPresent();
@@ -172,6 +177,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     CoordinatorLeaseCheck.warn(config);
     DataDirectory data = open(system, configuration);
     if (data != null) {
+      LOG.info("the data directory is {}", data.path());
       releaseOnTermination(system, data);
       FetchedBackups.of(system).open(data.files(), expectsFetches);
     }

@@ -103,9 +103,10 @@ public abstract class PekkoRaft implements Extension {
 
   /**
    * Starts this process's member of a group. If the group does not exist yet, the member forms it
-   * together with the other members. If {@code pekko-raft.node.join} is set, the member instead
-   * waits until the group is {@linkplain #form(Duration) formed}. Call this method with the same
-   * name in every member process. It returns at once, without waiting for the group to form.
+   * together with the other members. It instead waits until the group is {@linkplain
+   * #form(Duration) formed} if the deployment is new and not on loopback, or if {@code
+   * pekko-raft.node.join} is set. Call this method with the same name in every member process. It
+   * returns at once, without waiting for the group to form.
    *
    * <p>You can start a group again once its member has completely {@link RaftMember#stop stopped}.
    * The result is a new handle, which continues from the data directory as after a restart of the
@@ -143,8 +144,9 @@ public abstract class PekkoRaft implements Extension {
   /**
    * Forms the groups that the processes in {@code pekko-raft.node.members} have started but not yet
    * formed, as {@code raft init} does. That includes the replicated journal and the coordination
-   * group. Processes with {@code pekko-raft.node.join = true} never form these groups
-   * automatically.
+   * group, and groups with {@link RaftGroupSetup#formedOn}. A new deployment needs this once,
+   * unless it runs on loopback. Later groups then form by themselves, except in processes with
+   * {@code pekko-raft.node.join = true}.
    *
    * <p>Call it once, in any process, when a person has decided that the groups are new. <b>Do not
    * call it on every start of a process</b>, because it would then form empty groups after a loss

@@ -63,8 +63,9 @@ public final class RaftGroupSetup {
   /**
    * Returns a copy that forms the group on the given processes only. Start the group with the same
    * ids in each of them. They form the group even if they set {@code pekko-raft.node.join}, because
-   * that setting does not apply to this group. Once the group exists, its log decides who the
-   * members are. This option overrides an earlier call of {@link #joining}.
+   * that setting does not apply to this group. But if all their data directories are new, they wait
+   * for {@code raft init}. Once the group exists, its log decides who the members are. This option
+   * overrides an earlier call of {@link #joining}.
    *
    * @param ids the {@code pekko-raft.node.id} of each process, in any order, including this one
    * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice

@@ -49,6 +49,8 @@ class BadInputTest {
           pekko-raft.node.members = [{ id = a, host = raft_a, port = 1 }] | Pekko cannot send to 'raft_a'
           pekko-raft.node.members = [{ host = h, port = 1 }]   | has no id
           pekko-raft.node.data-dir = "~/raft"                  | write the whole path
+          pekko-raft.node.data-dir = '/no/raft'                | put the path in double quotes
+          pekko-raft.backup.directory = "${BACKUPS}"           | pekko-raft.backup.directory is '${BACKUPS}': it has a variable
           pekko-raft.node.members = [{ id = a, hots = h }]     | pekko-raft.node.members: unknown key 'hots'
           pekko-raft.node.datadir = x                          | unknown key pekko-raft.node.datadir
           pekko-raft.adresses.from = cluster                   | unknown key pekko-raft.adresses

@@ -29,6 +29,7 @@ final class Environment {
           Map.entry("PEKKO_RAFT_DATA_DIR", "data-dir"),
           Map.entry("PEKKO_RAFT_CLUSTER", "cluster"),
           Map.entry("PEKKO_RAFT_GROUP", "group"),
+          Map.entry("PEKKO_RAFT_AUTO_INIT", "auto-init"),
           Map.entry("PEKKO_RAFT_JOIN", "join"),
           Map.entry("PEKKO_RAFT_LEARNER", "learner"),
           Map.entry("PEKKO_RAFT_WITNESS", "witness"),

@@ -87,6 +87,7 @@ class ArchiveIT {
     text =
         text.replace("  id = a\n", "  id = " + id + "\n")
             .replace("/var/lib/pekko-raft", "\"" + temp.resolve("data of " + id) + "\"");
+    text += "pekko-raft.node.join = true\n"; // so that it waits for init on loopback too
     return Files.writeString(temp.resolve("node " + id + ".conf"), text).toString();
   }
 

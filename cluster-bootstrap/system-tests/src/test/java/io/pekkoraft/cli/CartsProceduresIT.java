@@ -127,7 +127,7 @@ class CartsProceduresIT {
 
   private void form() throws IOException {
     Procedure forming = Procedure.of("operations/first-start.md", "In production");
-    settings += forming.block("hocon");
+    settings += "pekko-raft.node.join = true\n"; // as the restore and the recovery ask
     startThree();
     type("a", forming.block(""));
     machines.awaitReady();

@@ -97,7 +97,9 @@ class ManualIT {
           "echo 0123456789abcdef0123456789abcdef > raft-token && cp authority.crt clients.crt");
       Files.writeString(
           directory.resolve("FILE"),
-          (node.blocks("hocon").get(0) + String.join("", secure.blocks("hocon")))
+          (node.blocks("hocon").get(0)
+                  + "pekko-raft.node.join = true\n" // so that it waits for init on loopback too
+                  + String.join("", secure.blocks("hocon")))
               .replaceAll(".*id = [bc],.*", "")
               .replaceAll("/(etc/shop|etc/raft|run/secrets|var/lib)/", "")
               .replace("10.0.0.1", "127.0.0.1")

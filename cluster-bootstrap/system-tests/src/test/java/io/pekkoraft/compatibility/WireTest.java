@@ -92,7 +92,12 @@ class WireTest {
    * write that 0 first.
    */
   private static final List<String> SHORTENED =
-      List.of("member heartbeat", "member heartbeat-in-transfer", "member heartbeat-with-results");
+      List.of(
+          "member heartbeat",
+          "member heartbeat-in-transfer",
+          "member heartbeat-with-results",
+          "question 17",
+          "answer 19");
 
   private static byte[] reencode(SerializerWithStringManifest serializer, byte[] encoded) {
     try {

@@ -48,7 +48,10 @@ final class Mix {
     OLD_JOURNAL(0.25),
     SLEEP(0.25),
     SPREADING(0.2),
-    /** All members are set to join, and the operator forms each group. */
+    /**
+     * The operator forms the groups, as on a network. In some runs, all members are also set to
+     * join. Without this feature, they have {@code auto-init}.
+     */
     EXPLICIT_FORMING(0.35);
 
     /** The probability that a seed enables this feature, if the {@link Rules} permit it. */

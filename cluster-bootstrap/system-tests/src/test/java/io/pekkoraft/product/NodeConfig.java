@@ -62,6 +62,7 @@ final class NodeConfig {
 
   private String ofMix(Mix mix) {
     StringBuilder text = new StringBuilder();
+    text.append("node.auto-init = %b\n".formatted(!mix.has(Mix.Feature.EXPLICIT_FORMING)));
     if (mix.hasAutopilot()) {
       text.append("autopilot.replace-after = 5 s\n");
     }
@@ -110,9 +111,13 @@ final class NodeConfig {
             .formatted(
                 node,
                 members,
-                node.joins || run.mix.has(Mix.Feature.EXPLICIT_FORMING),
+                node.joins || allJoin(run.mix),
                 node.kind == Node.Kind.LEARNER,
                 node.joins && node.kind == Node.Kind.WITNESS);
+  }
+
+  private static boolean allJoin(Mix mix) {
+    return mix.has(Mix.Feature.EXPLICIT_FORMING) && mix.stream("all join").nextInt(3) == 0;
   }
 
   private static String entry(Node node) {

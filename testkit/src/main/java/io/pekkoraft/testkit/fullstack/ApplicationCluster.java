@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.fullstack;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.pekkoraft.annotation.StableApi;
@@ -143,9 +144,29 @@ public final class ApplicationCluster implements AutoCloseable {
                         "off",
                         "pekko.log-dead-letters-during-shutdown",
                         "off")));
+    all = unlessTestSets(first, "pekko-raft.node.auto-init", true).withFallback(all);
     return first.hasPath(listed)
         ? all
-        : all.withValue(listed, ConfigValueFactory.fromIterable(members));
+        : unlessTestSets(first, "pekko-raft.node.join", false)
+            .withFallback(all.withValue(listed, ConfigValueFactory.fromIterable(members)));
+  }
+
+  /**
+   * Returns a setting that overrides production's files, also those that the test includes. The
+   * result is empty if the test's own text has the setting.
+   */
+  private Config unlessTestSets(Config ofProcess, String path, boolean value) {
+    return isInText(ofProcess, path) || isInText(config, path)
+        ? ConfigFactory.empty()
+        : ConfigFactory.parseMap(Map.of(path, value));
+  }
+
+  private static boolean isInText(Config parsed, String path) {
+    try {
+      return parsed.hasPath(path) && parsed.getValue(path).origin().url() == null;
+    } catch (ConfigException.NotResolved fromVariable) {
+      return false;
+    }
   }
 
   // --- access to processes

@@ -169,7 +169,8 @@ public final class ApplicationTestKit {
   /**
    * Returns a copy with additional configuration for all actor systems, which overrides the usual
    * {@code application.conf}. The kit itself sets the node id, the data directory and the members
-   * under {@code pekko-raft.node}.
+   * under {@code pekko-raft.node}. Groups form without {@code raft init}, unless this text itself
+   * sets {@code join} or {@code auto-init}.
    *
    * @param hocon the configuration, in the syntax of a configuration file
    */

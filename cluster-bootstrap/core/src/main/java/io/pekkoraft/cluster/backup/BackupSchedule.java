@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.config.ConfigurationReader;
 import io.pekkoraft.host.OptionalSetting;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.observe.GroupLogs;
@@ -111,7 +112,11 @@ public final class BackupSchedule {
         if (keep < 1) {
           throw OperatorException.configuration(ROOT + "keep must be 1 or more.");
         }
-        return new Settings(every == null ? Duration.ZERO : every, Path.of(directory), keep);
+        Path path =
+            directory.isBlank()
+                ? Path.of("")
+                : ConfigurationReader.directory(config, ROOT + "directory");
+        return new Settings(every == null ? Duration.ZERO : every, path, keep);
       } catch (ConfigException wrong) {
         throw OperatorException.configuration("configuration: " + wrong.getMessage());
       }

@@ -10,9 +10,8 @@ import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.host.SettingsReader;
 import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.file.DirectorySetting;
 import io.pekkoraft.persistence.file.StoreDirectories;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,13 +33,12 @@ public final class ConfigurationReader {
   private static final String ID = "pekko-raft.node.id";
   private static final String MEMBERS = "pekko-raft.node.members";
   public static final String JOIN = "pekko-raft.node.join";
+  private static final String AUTO_INIT = "pekko-raft.node.auto-init";
   private static final String UNLISTED = "pekko-raft.node.unlisted";
   private static final String LEARNER = "pekko-raft.node.learner";
   private static final String WITNESS = "pekko-raft.node.witness";
   private static final String ADDRESSES = "pekko-raft.addresses.";
   private static final String REPLICATED_PLUGINS = "io.pekkoraft.journal.plugin.";
-  private static final String TYPOGRAPHIC_QUOTES =
-      "\u201c\u201d\u201e\u2018\u2019\u201a\u00ab\u00bb";
 
   private final Config config;
 
@@ -54,6 +53,15 @@ public final class ConfigurationReader {
     } catch (ConfigException e) {
       throw OperatorException.configuration("configuration: " + e.getMessage());
     }
+  }
+
+  /**
+   * Whether a new data directory waits for {@code raft init}. Simulated machines count as a
+   * network.
+   */
+  public static boolean needsInit(ActorSystem<?> system) {
+    return !system.settings().config().getBoolean(AUTO_INIT)
+        && (!OwnAddress.hasSocket(system) || OwnAddress.isOnNetwork(system));
   }
 
   /**
@@ -83,6 +91,7 @@ public final class ConfigurationReader {
     if (!valid(UNLISTED, ConfigurationReader::isClient) && !member && hasDirectory) {
       throw notListed(given, members);
     }
+    config.getBoolean(AUTO_INIT); // refuses another type before anything is opened
     if (config.getBoolean(LEARNER) && !config.getBoolean(JOIN)) {
       throw OperatorException.configuration(
           LEARNER
@@ -94,7 +103,7 @@ public final class ConfigurationReader {
         id,
         valid("pekko-raft.node.cluster", name -> NameRules.check("it", name)),
         member || hasDirectory
-            ? valid(StoreDirectories.DATA_DIR, ConfigurationReader::directory)
+            ? valid(StoreDirectories.DATA_DIR, text -> directory(config, StoreDirectories.DATA_DIR))
             : null,
         members,
         addresses,
@@ -158,27 +167,17 @@ public final class ConfigurationReader {
     }
   }
 
-  private static Path directory(String text) {
-    Path path;
+  /**
+   * Reads a setting that names a directory, and returns the absolute path.
+   *
+   * @throws OperatorException if {@link DirectorySetting} refuses it
+   */
+  public static Path directory(Config config, String setting) {
     try {
-      path = Path.of(text);
-    } catch (InvalidPathException wrong) {
-      throw new IllegalArgumentException(
-          "it is not a valid path here: "
-              + wrong.getReason()
-              + ". If it has letters beyond ASCII, set LC_ALL to a locale that has them, such as"
-              + " C.UTF-8",
-          wrong);
+      return DirectorySetting.parse(setting, config.getString(setting));
+    } catch (IllegalArgumentException wrong) {
+      throw OperatorException.configuration(wrong.getMessage() + ".");
     }
-    if (text.startsWith("~") && !Files.exists(path)) {
-      throw new IllegalArgumentException(
-          "only a shell expands ~ to a home directory; write the whole path");
-    }
-    if (TYPOGRAPHIC_QUOTES.indexOf(text.charAt(0)) >= 0 && !Files.exists(path)) {
-      throw new IllegalArgumentException(
-          "a word processor or a web page has changed its quotation marks; write \" instead");
-    }
-    return path;
   }
 
   private String plugin(String path) {

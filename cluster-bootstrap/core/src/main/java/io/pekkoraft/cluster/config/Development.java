@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Development {
   private static final Logger LOG = LoggerFactory.getLogger(Development.class);
-  private static final String SETTING = "pekko-raft.node.development";
+  static final String SETTING = "pekko-raft.node.development";
 
   private Development() {}
 
@@ -27,9 +27,10 @@ public final class Development {
    * Checks the settings for development mode. Call this before the data directory is opened.
    *
    * @throws OperatorException if this process is not the only member. Several members cannot work
-   *     together in this mode, because each node forms its own Cluster
+   *     together in this mode, because each node forms its own Cluster. Also if the process seems
+   *     to be part of a deployment, which this mode would turn into lone nodes
    */
-  public static void prepare(NodeConfiguration node) {
+  public static void prepare(ActorSystem<?> system, NodeConfiguration node) {
     Path directory = node.dataDirectory();
     if (node.members().size() > 1 || node.self() == null || directory == null) {
       throw OperatorException.configuration(
@@ -38,6 +39,14 @@ public final class Development {
               + " pekko-raft-dev.conf after your own settings, or leave it out to run several"
               + " nodes.");
     }
+    if (OwnAddress.isOnNetwork(system)) {
+      throw OperatorException.configuration(
+          SETTING
+              + " is on, so this node would run alone, but other machines can reach it. To deploy,"
+              + " remove the include of pekko-raft-dev.conf. For development, leave the host names"
+              + " under pekko.remote.artery as that file sets them.");
+    }
+    HiddenSettings.refuse(system.settings().config(), system.dynamicAccess().classLoader());
     LOG.info(
         "This node runs alone, for development. The only copy of its data is in {}",
         directory.toAbsolutePath());

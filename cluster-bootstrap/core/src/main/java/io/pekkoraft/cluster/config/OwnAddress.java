@@ -8,6 +8,7 @@ import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.formation.MemberList;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.transport.tls.OpenRemoting;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +50,23 @@ public record OwnAddress(String text) {
           "pekko.remote.artery.canonical.hostname: " + unfit + ".");
     }
     return new OwnAddress(own.toString());
+  }
+
+  /** Whether the process has real remoting. A simulated one has only an address. */
+  static boolean hasSocket(ActorSystem<?> system) {
+    return ((ExtendedActorSystem) system.classicSystem()).provider()
+        instanceof RemoteActorRefProvider;
+  }
+
+  /**
+   * Whether the process names or binds an address that is not a loopback address. Both count,
+   * because a machine often resolves its own name to a loopback address.
+   */
+  static boolean isOnNetwork(ActorSystem<?> system) {
+    String bound = system.settings().config().getString("pekko.remote.artery.bind.hostname");
+    return hasSocket(system)
+        && !((bound.isEmpty() || OpenRemoting.isLoopback(bound))
+            && OpenRemoting.isLoopback(system.address().getHost().orElse("")));
   }
 
   /**

@@ -51,6 +51,7 @@ public final class RestoreMark implements WriteGate {
   public static void set(DataDirectory data) throws IOException {
     data.files().create(NAME).close();
     data.files().syncDirectory();
+    InitMark.set(data);
   }
 
   /**

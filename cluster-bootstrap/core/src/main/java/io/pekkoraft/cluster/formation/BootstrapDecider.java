@@ -269,7 +269,7 @@ public final class BootstrapDecider {
     boolean acceptable =
         proposal != null
             && coordinator.sender().sameGroup(self)
-            && coordinator.list().equals(list)
+            && coordinator.list().agreesWith(list)
             && proposal.group().cluster().equals(self.cluster())
             && proposal.group().group().equals(self.group())
             && proposal.admits(self.node(), self.incarnation())
@@ -289,7 +289,7 @@ public final class BootstrapDecider {
     if (!statement.sender().sameGroup(self)) {
       return otherGroup(statement.sender());
     }
-    if (!statement.list().equals(list)) {
+    if (!statement.list().agreesWith(list)) {
       return "'"
           + id
           + "' is configured with another list of members (pekko-raft.node.members)"

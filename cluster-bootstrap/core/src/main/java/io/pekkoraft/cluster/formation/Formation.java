@@ -195,6 +195,11 @@ public final class Formation {
     tell(new Permission(founders));
   }
 
+  /** Call this when {@link FormationListener#mayHaveLost} has changed. */
+  public void reconsider() {
+    tell(Internal.DECIDE);
+  }
+
   /** Records that the log was initialized. From now on, an empty log means data loss. */
   public void recordStarted() {
     tell(Internal.RECORD_STARTED);

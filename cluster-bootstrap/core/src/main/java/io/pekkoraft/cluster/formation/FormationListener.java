@@ -14,6 +14,9 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public interface FormationListener {
 
+  /** Returns {@link StartFacts.Fact#MAY_HAVE_LOST}, which can end while the member waits. */
+  boolean mayHaveLost();
+
   /** Called when the decision of {@link StartRule} changes, before the decision is carried out. */
   void starts(Start start);
 

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,24 @@ public record MemberList(List<Entry> entries) {
       }
     }
     return null;
+  }
+
+  /**
+   * Whether both lists name the same founders. An address counts only if both lists have it. A
+   * {@link Permission} has addresses that the settings may lack, and a founder that has restarted
+   * since its permission goes on with its settings.
+   */
+  boolean agreesWith(MemberList other) {
+    return ids().equals(other.ids())
+        && IntStream.range(0, entries.size())
+            .allMatch(i -> agree(entries.get(i), other.entries.get(i)));
+  }
+
+  private static boolean agree(Entry one, Entry other) {
+    return one.witness() == other.witness()
+        && (one.address().isEmpty()
+            || other.address().isEmpty()
+            || one.address().equals(other.address()));
   }
 
   /** Describes the differences between the two lists. Returns an empty string if they are equal. */

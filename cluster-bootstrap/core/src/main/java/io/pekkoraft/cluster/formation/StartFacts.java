@@ -31,6 +31,8 @@ public record StartFacts(Step step, Set<Fact> facts) {
     LISTS_ONLY_ITSELF,
     /** Backup directory: it holds a backup from an earlier epoch of this group. */
     BESIDE_BACKUPS,
+    /** Directory: it is new or restored, so it cannot tell whether the group has existed. */
+    MAY_HAVE_LOST,
     /** Directory: this member has initialized its log. */
     HAS_RUN,
     /** Directory: this member replaces one that lost data. */
@@ -44,6 +46,8 @@ public record StartFacts(Step step, Set<Fact> facts) {
     FOREIGN_PROMISE,
     /** Memory: an operator or the application has permitted this incarnation to form the group. */
     IS_PERMITTED,
+    /** Memory: another founder is forming the group, so the group is new. */
+    IS_VOUCHED_FOR,
     /** Memory: all reachable processes were asked about the group, and have had time to answer. */
     HAS_ASKED,
     /** Memory: another process has said that the group exists. */

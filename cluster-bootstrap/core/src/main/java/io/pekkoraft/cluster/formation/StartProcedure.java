@@ -96,6 +96,12 @@ final class StartProcedure {
       heard.put(from, statement);
     }
     facts = facts.with(Fact.WAS_TOLD, statement.tellsOfGroup(settings.identity()));
+    facts =
+        facts.with(
+            Fact.IS_VOUCHED_FOR,
+            listed
+                && statement.list().agreesWith(founders)
+                && statement.vouchesFor(settings.identity()));
     boolean mayAnswer = state.step() != FormationState.Step.NEW || isForming(state);
     if (statement.question() && !phase.isLeftBehind() && mayAnswer) {
       sender.answer(statement, founders, state);
@@ -120,7 +126,8 @@ final class StartProcedure {
   }
 
   private Start rule(FormationState state) {
-    return StartRule.decide(facts.with(state, settings.identity()));
+    return StartRule.decide(
+        facts.with(state, settings.identity()).with(Fact.MAY_HAVE_LOST, listener.mayHaveLost()));
   }
 
   private boolean isForming(FormationState state) {

@@ -7,9 +7,11 @@ import static io.pekkoraft.cluster.formation.StartFacts.Fact.HAS_ASKED;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.HAS_RUN;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.IS_PERMITTED;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.IS_REPLACEMENT;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.IS_VOUCHED_FOR;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.JOINS;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.LEARNS;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.LISTS_ONLY_ITSELF;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.MAY_HAVE_LOST;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.WAS_TOLD;
 
 import org.apache.pekko.annotation.InternalApi;
@@ -27,8 +29,14 @@ import org.apache.pekko.annotation.InternalApi;
  * the incarnation of the data directory and is kept only in memory. A wiped directory has a new
  * incarnation, so neither a restart nor a delayed message can let it use an old permission.
  *
- * <p><b>Without {@code join}</b>, a node with an empty disk cannot tell a first start from data
- * loss. The rule therefore looks for evidence of an earlier group: in the data directory, among the
+ * <p><b>Without {@code join}</b>, a founder whose data directory is new or restored needs a
+ * permission too, unless another founder is forming the group. So the first founder to begin has
+ * either a permission, or a directory that would hold the group if it had existed. Empty disks
+ * alone form nothing. This assumes that no message outlasts a whole formation and the loss of all
+ * founders' disks.
+ *
+ * <p><b>On loopback and with {@code auto-init}</b>, an empty directory is taken for a first start.
+ * The rule then only looks for evidence of an earlier group: in the data directory, among the
  * backups, and by asking the reachable processes. A founder that finds evidence never promises, so
  * the group cannot be formed again. If no founder finds evidence, a second group can form. A
  * founder that lists only itself forms the group without asking. If an earlier group exists, the
@@ -70,7 +78,8 @@ public final class StartRule {
     if (groupExists || (member.has(JOINS) && member.has(LEARNS))) {
       return member.has(IS_REPLACEMENT) ? Start.RETURN : Start.JOIN;
     }
-    boolean needsPermission = member.has(JOINS) || member.has(BESIDE_BACKUPS);
+    boolean mayBeLost = member.has(MAY_HAVE_LOST) && !member.has(IS_VOUCHED_FOR);
+    boolean needsPermission = member.has(JOINS) || member.has(BESIDE_BACKUPS) || mayBeLost;
     if (needsPermission && !member.has(IS_PERMITTED)) {
       return Start.WAIT_FOR_PERMISSION;
     }

@@ -22,6 +22,18 @@ public record Statement(
     return state.step();
   }
 
+  /**
+   * Whether the sender is forming the group together with the given member. A founder that may not
+   * form its group sends no statement. A promise with an earlier directory of the member shows
+   * nothing, because that group may have been formed.
+   */
+  boolean vouchesFor(Identity member) {
+    Proposal promised = state.proposal();
+    return sender.sameGroup(member)
+        && !step().isFormed()
+        && (promised == null || promised.admits(member.node(), member.incarnation()));
+  }
+
   /** Whether this statement reports that the given member's group exists. */
   boolean tellsOfGroup(Identity member) {
     return step().isFormed() && sender.sameGroup(member);

@@ -20,6 +20,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ final class FormationHandler implements FormationListener {
   private volatile Level levelOfWaiting = Level.INFO;
 
   private volatile boolean isReplaced;
+  private volatile boolean isNewcomer;
 
   FormationHandler(
       ProcessContext here,
@@ -94,6 +96,11 @@ final class FormationHandler implements FormationListener {
   }
 
   // --- until the group is found
+
+  @Override
+  public boolean mayHaveLost() {
+    return here.init().mayHaveLost(membership.isAsConfigured());
+  }
 
   @Override
   public void starts(Start start) {
@@ -142,7 +149,7 @@ final class FormationHandler implements FormationListener {
   }
 
   private String howToForm() {
-    if (!membership.isAsConfigured()) {
+    if (!membership.isAsConfigured() && here.joins()) {
       return ". If the group is new, form it once with PekkoRaft.form";
     }
     String init = "raft init --member " + here.address().substring(here.address().indexOf('@') + 1);
@@ -150,8 +157,10 @@ final class FormationHandler implements FormationListener {
     return backup.isEmpty()
         ? ". If the group is new, form it once with "
             + init
-            + ". If it has existed, check that its members run and that their volumes are mounted,"
-            + " or restore a backup"
+            + ". If it has existed, check that its members run and that their volumes are mounted"
+            + " (here at "
+            + Objects.requireNonNull(here.configuration().dataDirectory())
+            + "), or restore a backup"
         : ". It is not formed by itself, because there is a backup of an earlier one: "
             + backup
             + ". Check that the members' volumes are mounted, or restore the backups. To begin"
@@ -178,6 +187,8 @@ final class FormationHandler implements FormationListener {
 
   @Override
   public void formed(Proposal proposal, boolean mayFound) {
+    isNewcomer =
+        !isRejoining() && proposal.configuration().member(membership.identity().node()) == null;
     try {
       HostedMember run = lifecycle.startRun(() -> runs.start(proposal, mayFound));
       if (run == null) {
@@ -252,10 +263,35 @@ final class FormationHandler implements FormationListener {
   @Override
   public void isMember() {
     rejoin.succeeded();
+    updateInitMark();
     if (membership.waitsToVote()) {
       membership.waitsNoLonger();
       lifecycle.log(Level.INFO, group() + ": this member has finished joining the group");
     }
+  }
+
+  /**
+   * A group that was restored or recovered shows nothing about the others, because they may have
+   * been left out. Its terms give it away.
+   */
+  private void updateInitMark() {
+    RaftGroup run = lifecycle.state().run();
+    if (run == null || !membership.isAsConfigured() || !here.init().mayHaveLost(true)) {
+      return;
+    }
+    var unused =
+        run.status()
+            .thenAcceptAsync(
+                own -> {
+                  if (hasReadLog(own) && own.term() < GroupIdentity.TERMS) {
+                    lifecycle.unlessStopped(() -> here.init().hasBecomeMember(isNewcomer));
+                  }
+                },
+                here.mayBlock());
+  }
+
+  private static boolean hasReadLog(RaftStatus own) {
+    return own.role() != Role.RECOVERING && own.role() != Role.FAILED;
   }
 
   @Override
@@ -323,9 +359,7 @@ final class FormationHandler implements FormationListener {
   private void decide(
       RaftGroup run, RaftStatus own, NodeId teller, GroupIdentity other, boolean isNew) {
     Predicate<MemberState> isSameRun = state -> state.run() == run;
-    if (!isSameRun.test(lifecycle.state())
-        || own.role() == Role.RECOVERING
-        || own.role() == Role.FAILED) {
+    if (!isSameRun.test(lifecycle.state()) || !hasReadLog(own)) {
       return; // the other group will repeat its announcement
     }
     if (SecondGroup.isOwn(own, isNew)) {

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.member;
 
+import io.pekkoraft.cluster.config.ConfigurationReader;
 import io.pekkoraft.cluster.directory.GrowthMark;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.event.Level;
@@ -8,9 +9,9 @@ import org.slf4j.event.Level;
  * Notices that the group of a node whose settings list no other member has gained other voters. By
  * its settings, such a node would take itself for the whole group. This class therefore keeps the
  * {@link GrowthMark}, so that the node rejoins if its log is damaged. It also warns the operator,
- * because the mark is lost with the disk, and the node would then form a second group. In the same
- * way, it removes the mark by which a restored or recovered member knows that it has the only copy.
- * One instance serves one run of the member.
+ * because the mark is lost with the disk, and a node that needs no {@code raft init} would then
+ * form a second group. In the same way, it removes the mark by which a restored or recovered member
+ * knows that it has the only copy. One instance serves one run of the member.
  */
 final class GrowthWatch {
   private static final String COULD_FORM_AGAIN =
@@ -41,7 +42,10 @@ final class GrowthWatch {
   }
 
   private boolean couldFormSecondGroup() {
-    boolean formsOnEmptyDisk = membership.isAsConfigured() && membership.isSoleFounder();
+    boolean formsOnEmptyDisk =
+        membership.isAsConfigured()
+            && membership.isSoleFounder()
+            && !ConfigurationReader.needsInit(here.system());
     boolean hasOtherVoters = !membership.isAlone();
     return formsOnEmptyDisk && hasOtherVoters;
   }

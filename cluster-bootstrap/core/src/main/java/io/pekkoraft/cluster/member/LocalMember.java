@@ -28,10 +28,13 @@ import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +70,7 @@ public final class LocalMember extends MemberRequests {
   private final Formation formation = new Formation();
   private final LocalMembership membership;
   private final MemberLifecycle lifecycle;
+  private final boolean hasNamedFounders;
   private final Rejoin rejoin;
   private final FormationHandler handler;
   private volatile @Nullable RunObserver latestRun;
@@ -84,6 +88,7 @@ public final class LocalMember extends MemberRequests {
       Consumer<OperatorException> onFailure) {
     this.here = here;
     this.diskSpace = diskSpace;
+    this.hasNamedFounders = participation instanceof Participation.Forms;
     this.stateMachine = stateMachine;
     this.membership =
         new LocalMembership(here, data, group, participation, GroupPolicy.of(stateMachine));
@@ -235,6 +240,15 @@ public final class LocalMember extends MemberRequests {
         && membership.earlierBackup().isEmpty();
   }
 
+  /**
+   * Whether the application has named the founders, and this member waits for {@code raft init}.
+   */
+  public boolean waitsWithNamedFounders() {
+    return lifecycle.state() instanceof MemberState.Forming
+        && membership.start() == Start.WAIT_FOR_PERMISSION
+        && hasNamedFounders;
+  }
+
   /** Answers another process that asks whether this member could form its group now. */
   public RemoteAnswer.Founder asFounder() {
     MemberState state = lifecycle.state();
@@ -248,9 +262,17 @@ public final class LocalMember extends MemberRequests {
         : new RemoteAnswer.Founder(incarnation, Stage.CANNOT_FORM, state.reason());
   }
 
-  /** See {@link Formation#permit}. */
+  /** See {@link Formation#permit}. Founders that the application has named cannot be overruled. */
   public void permitToForm(Configuration founders) {
-    formation.permit(founders);
+    List<NodeId> ids = founders.members().stream().map(Member::id).sorted().toList();
+    if (!hasNamedFounders || ids.equals(here.list().ids())) {
+      formation.permit(founders);
+    }
+  }
+
+  /** See {@link Formation#reconsider}. */
+  public void reconsider() {
+    formation.reconsider();
   }
 
   /** Whether this member was started with the given state machine instance. */

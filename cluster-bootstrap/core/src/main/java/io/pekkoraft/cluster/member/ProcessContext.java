@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster.member;
 
 import io.pekkoraft.cluster.config.NodeConfiguration;
+import io.pekkoraft.cluster.directory.InitMark;
 import io.pekkoraft.cluster.formation.MemberList;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
 import io.pekkoraft.host.WriteGate;
@@ -24,6 +25,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  *
  * @param address the Artery address of this process
  * @param joins true if the process joins existing groups, and forms none automatically
+ * @param init says which groups wait for {@code raft init} although {@code joins} is false
  * @param admitted receives the configuration of each group that runs here
  * @param isEnding whether the actor system has begun to shut down
  * @param writeGate is passed before a member applies a command of the application
@@ -40,6 +42,7 @@ public record ProcessContext(
     MemberList list,
     AddressBook book,
     boolean joins,
+    InitMark init,
     Consumer<Configuration> admitted,
     BooleanSupplier isEnding,
     WriteGate writeGate,
@@ -70,6 +73,7 @@ public record ProcessContext(
         founders,
         book,
         participation instanceof Participation.Joins,
+        init,
         admitted,
         isEnding,
         writeGate,

@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.remote;
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.cluster.remote.RemoteAnswer.Founder;
+import io.pekkoraft.cluster.remote.RemoteAnswer.Uninitialized;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.LogValues;
 import java.util.ArrayList;
@@ -29,11 +30,16 @@ final class FormingCodec {
     output.writeByte(FOUNDING);
     writeAll(output, question.groups(), Fields::writeName);
     writeByGroup(output, question.permitted(), LogValues::writeConfiguration);
+    if (!question.initialized().isEmpty()) {
+      writeAll(output, question.initialized(), Output::writeLong);
+    }
   }
 
   static RemoteQuestion.Founding foundingQuestion(Input input) {
     return new RemoteQuestion.Founding(
-        readAll(input, Fields::readName), readByGroup(input, LogValues::readConfiguration));
+        readAll(input, Fields::readName),
+        readByGroup(input, LogValues::readConfiguration),
+        Fields.remaining(input) > 0 ? readAll(input, Input::readLong) : List.of());
   }
 
   static void write(Output output, RemoteQuestion.Init question) {
@@ -52,6 +58,12 @@ final class FormingCodec {
     LogValues.writeNode(output, answer.node());
     Fields.writeBoolean(output, answer.witness());
     writeByGroup(output, answer.groups(), FormingCodec::writeFounder);
+    Uninitialized directory = answer.uninitialized();
+    if (directory != null) {
+      Fields.writeBoolean(output, true);
+      output.writeLong(directory.incarnation());
+      writeAll(output, directory.waiting(), Fields::writeName);
+    }
   }
 
   static RemoteAnswer.Founding foundingAnswer(Input input) {
@@ -59,7 +71,10 @@ final class FormingCodec {
         Fields.readName(input),
         LogValues.readNode(input),
         Fields.readBoolean(input, "witness"),
-        readByGroup(input, FormingCodec::readFounder));
+        readByGroup(input, FormingCodec::readFounder),
+        Fields.remaining(input) > 0 && Fields.readBoolean(input, "uninitialized")
+            ? new Uninitialized(input.readLong(), readAll(input, Fields::readName))
+            : null);
   }
 
   private static void writeFounder(Output output, Founder founder) {

@@ -10,6 +10,7 @@ import io.pekkoraft.message.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The reply to a {@link RemoteQuestion}. */
 public sealed interface RemoteAnswer {
@@ -102,9 +103,25 @@ public sealed interface RemoteAnswer {
   /** The member's explanation of its status. */
   record Why(Explanation explanation) implements RemoteAnswer {}
 
-  /** The identity of the process, and whether its members could form the requested groups. */
-  record Founding(String cluster, NodeId node, boolean witness, Map<String, Founder> groups)
+  /**
+   * The identity of the process, and whether its members could form the requested groups.
+   *
+   * @param uninitialized null if the data directory needs no {@code raft init}
+   */
+  record Founding(
+      String cluster,
+      NodeId node,
+      boolean witness,
+      Map<String, Founder> groups,
+      @Nullable Uninitialized uninitialized)
       implements RemoteAnswer {}
+
+  /**
+   * A data directory that {@code raft init} has not initialized.
+   *
+   * @param waiting the groups whose founders the application has named, and that wait for it
+   */
+  record Uninitialized(long incarnation, List<String> waiting) {}
 
   /**
    * Says whether a member could take part in forming its group.

@@ -91,9 +91,16 @@ public sealed interface RemoteQuestion {
    * @param groups the group names. An empty list selects every group that is meant to have a member
    *     in each process
    * @param permitted the founders that may now form a group, by group name
+   * @param initialized the incarnations of the data directories that {@code raft init} initializes
    */
-  record Founding(List<String> groups, Map<String, Configuration> permitted)
-      implements RemoteQuestion {}
+  record Founding(List<String> groups, Map<String, Configuration> permitted, List<Long> initialized)
+      implements RemoteQuestion {
+
+    /** Creates a request that initializes no directory. */
+    public Founding(List<String> groups, Map<String, Configuration> permitted) {
+      this(groups, permitted, List.of());
+    }
+  }
 
   /**
    * Asks the process to form these groups on the members that its configuration lists.

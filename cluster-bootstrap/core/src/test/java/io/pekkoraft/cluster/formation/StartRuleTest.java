@@ -16,9 +16,11 @@ import static io.pekkoraft.cluster.formation.StartFacts.Fact.HAS_ASKED;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.HAS_RUN;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.IS_PERMITTED;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.IS_REPLACEMENT;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.IS_VOUCHED_FOR;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.JOINS;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.LEARNS;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.LISTS_ONLY_ITSELF;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.MAY_HAVE_LOST;
 import static io.pekkoraft.cluster.formation.StartFacts.Fact.WAS_TOLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -85,6 +87,15 @@ class StartRuleTest {
   }
 
   @Test
+  void a_new_or_restored_directory_needs_a_permission_or_another_founder_that_is_forming() {
+    Predicate<StartFacts> doubts = FRESH.and(any(MAY_HAVE_LOST)).and(none(JOINS, BESIDE_BACKUPS));
+    assertThat(startsOf(doubts.and(none(IS_PERMITTED, IS_VOUCHED_FOR))))
+        .containsOnly(WAIT_FOR_PERMISSION);
+    assertThat(startsOf(doubts.and(any(IS_PERMITTED, IS_VOUCHED_FOR)).and(any(HAS_ASKED))))
+        .containsOnly(FORM);
+  }
+
+  @Test
   void a_member_with_evidence_of_an_existing_group_does_not_form_one_even_with_a_permission() {
     assertThat(startsOf(at(Step.NEW).and(any(WAS_TOLD, HAD_MEMBER, HAS_RUN))))
         .containsOnly(JOIN, RETURN, REFUSE_LOST_JOURNAL, REFUSE_FOREIGN_JOURNAL);
@@ -97,14 +108,17 @@ class StartRuleTest {
             startsOf(at(Step.NEW).and(none(HAS_ASKED)).and(any(JOINS).or(none(LISTS_ONLY_ITSELF)))))
         .contains(WAIT_FOR_ANSWERS)
         .doesNotContain(FORM);
-    assertThat(startsOf(FRESH.and(any(LISTS_ONLY_ITSELF)).and(none(JOINS, BESIDE_BACKUPS))))
+    assertThat(
+            startsOf(
+                FRESH.and(any(LISTS_ONLY_ITSELF)).and(none(JOINS, BESIDE_BACKUPS, MAY_HAVE_LOST))))
         .containsOnly(FORM);
   }
 
   @Test
   void a_new_member_forms_its_group_if_it_has_a_permission_or_needs_none() {
     Predicate<StartFacts> hasAsked = FRESH.and(any(HAS_ASKED));
-    assertThat(startsOf(hasAsked.and(none(JOINS, BESIDE_BACKUPS)))).containsOnly(FORM);
+    assertThat(startsOf(hasAsked.and(none(JOINS, BESIDE_BACKUPS, MAY_HAVE_LOST))))
+        .containsOnly(FORM);
     assertThat(startsOf(hasAsked.and(any(IS_PERMITTED)).and(none(LEARNS)))).containsOnly(FORM);
   }
 
@@ -123,6 +137,7 @@ class StartRuleTest {
         at(Step.NEW)
             .and(any(IS_REPLACEMENT))
             .and(any(HAS_ASKED))
+            .and(none(MAY_HAVE_LOST))
             .and(none(FOREIGN_PROMISE, HAS_RUN, HAD_MEMBER, WAS_TOLD, JOINS, BESIDE_BACKUPS));
     assertThat(startsOf(replacement.and(none(LISTS_ONLY_ITSELF)))).containsOnly(FORM);
     assertThat(startsOf(replacement.and(any(LISTS_ONLY_ITSELF)))).containsOnly(RETURN);

@@ -60,7 +60,8 @@ class AdminCodecTest {
               true,
               Map.of(
                   "stock",
-                  new RemoteAnswer.Founder(7, RemoteAnswer.Founder.Stage.WAITS, "a backup"))),
+                  new RemoteAnswer.Founder(7, RemoteAnswer.Founder.Stage.WAITS, "a backup")),
+              null),
           new RemoteAnswer.Init(
               List.of("a", "b"), List.of("stock"), List.of("b is silent"), List.of("a backup")));
 
@@ -173,6 +174,22 @@ class AdminCodecTest {
       assertThat(AdminCodec.answer(AdminCodec.of(answer))).isEqualTo(answer);
       mutate(AdminCodec.of(answer), AdminCodec::answer, random);
     }
+  }
+
+  @Test
+  void what_init_says_about_data_directories_follows_the_bytes_that_older_releases_read() {
+    var question = new RemoteQuestion.Founding(List.of("stock"), Map.of(), List.of(7L, -8L));
+    assertThat(AdminCodec.question(AdminCodec.of(question))).isEqualTo(question);
+    assertThat(AdminCodec.of(question).array())
+        .startsWith(AdminCodec.of(new RemoteQuestion.Founding(List.of("stock"), Map.of())).array());
+
+    var directory = new RemoteAnswer.Uninitialized(7, List.of("stock"));
+    var answer = new RemoteAnswer.Founding("shop", A, false, Map.of(), directory);
+    assertThat(AdminCodec.answer(AdminCodec.of(answer))).isEqualTo(answer);
+    assertThat(AdminCodec.of(answer).array())
+        .startsWith(
+            AdminCodec.of(new RemoteAnswer.Founding("shop", A, false, Map.of(), null)).array());
+    mutate(AdminCodec.of(answer), AdminCodec::answer, new SplittableRandom(1));
   }
 
   @Test

@@ -27,9 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "init",
     description = {
-      "Form new groups on nodes that are configured to wait and join a group"
-          + " (pekko-raft.node.join).",
-      "It lists the groups that the nodes are waiting to join, and asks for confirmation before it"
+      "Form the groups of a new deployment, whose nodes have empty data directories.",
+      "It lists the groups that the nodes are waiting for, and asks for confirmation before it"
           + " forms them. Run it by hand at the first start, and never from a script that runs"
           + " repeatedly: if the disks were lost, it would form empty groups."
     },

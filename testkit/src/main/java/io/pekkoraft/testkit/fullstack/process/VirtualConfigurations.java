@@ -27,6 +27,10 @@ public final class VirtualConfigurations {
           .thenComparing(name -> !name.startsWith("org.apache.pekko."))
           .thenComparing(name -> name.startsWith("org.apache.pekko.") ? name : "");
 
+  /** Simulated machines have no operator who would run {@code raft init}. */
+  private static final Config AUTO_INIT =
+      ConfigFactory.parseString("pekko-raft.node.auto-init = on");
+
   /**
    * The cached results. They are keyed by the identity of the overrides, because comparing two
    * configurations costs as much as building one.
@@ -39,7 +43,10 @@ public final class VirtualConfigurations {
    */
   public Config of(Config overrides, ClassLoader loader) {
     return made.computeIfAbsent(
-        overrides, given -> onVirtualTime(resolved(given.withFallback(application(loader)))));
+        overrides,
+        given ->
+            onVirtualTime(
+                resolved(given.withFallback(AUTO_INIT).withFallback(application(loader)))));
   }
 
   /**
