@@ -12,6 +12,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.FlushNotice;
+import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -249,6 +250,31 @@ final class ReplicationSerializers {
       long knownStart = Fields.readCounter(input, "known start");
       long ownStart = Fields.readCounter(input, "own start");
       return new Acknowledged(term, promised, committed, knownStart, ownStart);
+    }
+  }
+
+  /** Layout: the components of {@link LogEndReport} in their order. */
+  static final class OfLogEnd extends MessageSerializer<LogEndReport> {
+    @Override
+    void write(Output output, LogEndReport end) {
+      Fields.writeCounter(output, "term", end.term());
+      Fields.writeBoolean(output, end.isReply());
+      LogValues.writePosition(output, end.last());
+      Fields.writeCount(output, "voters", end.voters().size(), Limits.MAX_MEMBERS);
+      end.voters().forEach(voter -> LogValues.writeNode(output, voter));
+    }
+
+    @Override
+    LogEndReport read(Input input) {
+      long term = Fields.readCounter(input, "term");
+      boolean isReply = Fields.readBoolean(input, "reply");
+      LogPosition last = LogValues.readPosition(input);
+      int count = Fields.readCount(input, "voters", Limits.MAX_MEMBERS, 1);
+      List<NodeId> voters = new ArrayList<>(count);
+      for (int i = 0; i < count; i++) {
+        voters.add(LogValues.readNode(input));
+      }
+      return new LogEndReport(term, isReply, last, voters);
     }
   }
 

@@ -9,6 +9,7 @@ import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FlushNotice;
+import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
@@ -60,6 +61,8 @@ final class WireTypes {
     register(kryo, 29, PeerMessage.Removed.class, new ElectionSerializers.OfRemoved());
 
     register(kryo, 30, PeerMessage.Introduction.class, new ElectionSerializers.OfIntroduction());
+
+    register(kryo, 31, LogEndReport.class, new ReplicationSerializers.OfLogEnd());
 
     register(kryo, 32, PeerMessage.InstallSnapshot.class, new SnapshotSerializers.OfInstall());
     register(

@@ -20,6 +20,7 @@ import io.pekkoraft.observe.SnapshotTransferTimer;
 import io.pekkoraft.persistence.Journal;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.DiskOrigin;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport.Recipient;
@@ -43,6 +44,7 @@ final class ActorPorts implements NodePorts {
   private final ActorRef<Supplier<NodeCommand>> snapshotWriter;
   private final ActorRef<SnapshotPartsActor.Command> snapshotParts;
   private final @Nullable StoredVerdict storedVerdict;
+  private final DiskOrigin origin;
   private final SnapshotBudget budget;
   private final SnapshotPace pace;
   private final LogMemory.Share logShare;
@@ -66,6 +68,7 @@ final class ActorPorts implements NodePorts {
       ActorRef<Supplier<NodeCommand>> snapshotWriter,
       ActorRef<SnapshotPartsActor.Command> snapshotParts,
       @Nullable StoredVerdict storedVerdict,
+      DiskOrigin origin,
       SnapshotBudget budget,
       SnapshotPace pace,
       LogMemory.Share logShare,
@@ -86,6 +89,7 @@ final class ActorPorts implements NodePorts {
     this.snapshotWriter = snapshotWriter;
     this.snapshotParts = snapshotParts;
     this.storedVerdict = storedVerdict;
+    this.origin = origin;
     this.budget = budget;
     this.pace = pace;
     this.logShare = logShare;
@@ -275,6 +279,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public void takeStreamToSend() {
     stateMachine.ask(new StateMachineActor.TakeStream(snapshotWriter));
+  }
+
+  @Override
+  public DiskOrigin origin() {
+    return origin;
   }
 
   @Override

@@ -378,6 +378,7 @@ public final class RaftNode {
             snapshotWriter,
             snapshotParts,
             files.verdictAtStart(),
+            settings.origin(),
             budget,
             pace,
             cleanup.logShare(),

@@ -7,6 +7,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.machine.SystemMachine;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.role.context.DiskOrigin;
 import java.nio.file.Path;
 
 /**
@@ -30,6 +31,7 @@ import java.nio.file.Path;
  *     used then
  * @param followsDeleted true if an earlier group with this name was deleted from the data directory
  * @param gate is passed before the member applies a command of the application
+ * @param origin tells whether the member's files are copies
  */
 public record RaftNodeSettings(
     GroupIdentity group,
@@ -45,7 +47,8 @@ public record RaftNodeSettings(
     int maxRequests,
     boolean witness,
     boolean followsDeleted,
-    WriteGate gate) {
+    WriteGate gate,
+    DiskOrigin origin) {
 
   /** Restricts the autopilot settings to those that the group's policy allows. */
   public RaftNodeSettings {
@@ -79,7 +82,8 @@ public record RaftNodeSettings(
         maxRequests,
         members.isWitness(self),
         false,
-        WriteGate.OPEN);
+        WriteGate.OPEN,
+        DiskOrigin.UNKNOWN);
   }
 
   GroupPolicy policy() {

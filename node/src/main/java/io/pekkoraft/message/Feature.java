@@ -49,7 +49,10 @@ public enum Feature {
    * The message {@link Outvoted}, which tells a follower that the results of its state machine
    * differ from the majority's.
    */
-  OUTVOTING(8);
+  OUTVOTING(8),
+
+  /** The message {@link LogEndReport}, with which a member on copied files prepares its vote. */
+  LOG_ENDS(9);
 
   /** The bits of all features of this version, in the form of {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

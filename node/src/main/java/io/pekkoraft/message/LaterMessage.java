@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public sealed interface LaterMessage extends PeerMessage.AboutSleep
-    permits FlushNotice, Outvoted, Resignation {
+    permits FlushNotice, LogEndReport, Outvoted, Resignation {
   @Override
   <R> R accept(Visitor<R> visitor);
 

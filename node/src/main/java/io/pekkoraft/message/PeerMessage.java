@@ -126,6 +126,11 @@ public sealed interface PeerMessage extends Carried {
     }
 
     @InternalApi
+    default R onLogEnd(LogEndReport end) {
+      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + end);
+    }
+
+    @InternalApi
     default R onFlushNotice(FlushNotice notice) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + notice);
     }

@@ -13,7 +13,8 @@ public enum VoteVerdict {
    * Refused because of leader stickiness: the voter heard from a leader, or started, less than an
    * election timeout ago (thesis 4.2.3 and 9.6). After a restart, a voter asks the other members
    * what it had acknowledged, to find out whether its disk is an old copy. A restarted voter also
-   * gives this verdict to a candidate that has not answered that question yet.
+   * gives this verdict to a candidate that has not answered that question yet. A voter whose files
+   * are copies gives it until it knows that no other voter has a newer log than the candidate.
    */
   HOLD_OFF(1),
   /** Refused because the requested term is over (Raft 5.1). */

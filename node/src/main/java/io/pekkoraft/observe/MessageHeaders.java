@@ -3,6 +3,7 @@ package io.pekkoraft.observe;
 import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FlushNotice;
+import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
@@ -67,7 +68,8 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
     "Sleep",
     "WakeUp",
     "Outvoted",
-    "FlushNotice"
+    "FlushNotice",
+    "LogEndReport"
   };
 
   int kind;
@@ -225,5 +227,10 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
   @Override
   public Boolean onFlushNotice(FlushNotice m) {
     return set(27, m.index(), 0, 0);
+  }
+
+  @Override
+  public Boolean onLogEnd(LogEndReport m) {
+    return set(28, m.last().index(), 0, m.isReply() ? 1 : 0);
   }
 }

@@ -291,6 +291,7 @@ public final class Follower extends Role {
     NodeId leader = leader();
     if (leader != null) {
       subsystems.absences.follows(leader);
+      subsystems.staleDisk.greetUnanswered(leader);
     }
   }
 

@@ -41,6 +41,7 @@ final class LeaderDuties {
     parts.replication.trackLaggingFollowers();
     subsystems.compaction.takeIfFull();
     subsystems.staleDisk.renewIfDue();
+    subsystems.copy.trustIfCaughtUpWith(node.self());
     parts.replication.sendDueHeartbeats();
     parts.transfer.beat();
     fetchStateFromLearners();

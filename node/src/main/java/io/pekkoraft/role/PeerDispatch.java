@@ -6,6 +6,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
@@ -246,6 +247,17 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     if (staleDisk.isOlder()) {
       return stepDown(staleDisk.reason());
     }
+    return resumePreVote();
+  }
+
+  @Override
+  public Role onLogEnd(LogEndReport end) {
+    role.subsystems.copy.onLogEnd(from(), end);
+    return resumePreVote();
+  }
+
+  /** A pre-vote that has its majority may have waited only for the message just handled. */
+  private Role resumePreVote() {
     return role instanceof PreCandidate asker ? asker.promoteIfWon() : role;
   }
 

@@ -83,6 +83,7 @@ public final class PreCandidate extends Role {
       granted.add(node.self());
     }
     state().configuration().others(node.self()).forEach(subsystems.peers::introduceTo);
+    subsystems.copy.askVoters();
     request = new PreVoteRequest(state().term() + 1, round, state().log().last());
     node.sendToOthers(request);
     return promoteIfWon();
@@ -122,7 +123,8 @@ public final class PreCandidate extends Role {
   /**
    * Starts the election if a majority has granted the pre-vote. Leader stickiness is checked again
    * first, because it also applies to a member's vote for itself. A restarted member counts a
-   * pre-vote only when the voter has also answered the {@code StaleDiskCheck}.
+   * pre-vote only when the voter has also answered the {@code StaleDiskCheck}, and {@code
+   * CopiedDisk} restricts its own vote like any other.
    */
   Role promoteIfWon() {
     granted.removeIf(subsystems.duplicates::doubts);
@@ -131,6 +133,9 @@ public final class PreCandidate extends Role {
             .configuration()
             .isMajority(id -> granted.contains(id) && !subsystems.staleDisk.awaits(id));
     if (!won || !permitsVoteFor(node.self(), node.monotonicNanos())) {
+      return this;
+    }
+    if (!subsystems.copy.permitsVote(state().term() + 1, state().log().last())) {
       return this;
     }
     String reason = "a majority would vote for this node: " + granted;

@@ -223,6 +223,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     if (!decided && subsystems.staleDisk.greetUnanswered(from)) {
       return true;
     }
+    if (!decided && !subsystems.copy.permitsVote(request.term(), request.last())) {
+      return true;
+    }
     long now = node.monotonicNanos();
     return !permitsVoteFor(from, now) && !isLiveTransfer(from, request, now);
   }
@@ -269,8 +272,10 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   final Role onPreVoteRequest(NodeId from, PreVoteRequest request) {
     subsystems.staleDisk.greetUnanswered(from); // starts the stale disk check before the real vote
+    subsystems.copy.askVoters();
     VoteVerdict verdict =
         permitsVoteFor(from, node.monotonicNanos())
+                && subsystems.copy.permitsVote(request.term(), request.last())
             ? VoteRule.decidePreVote(state(), request.term(), request.last())
             : VoteVerdict.HOLD_OFF;
     node.observer().voteDecided(from, true, verdict);

@@ -51,6 +51,7 @@ record StatusReport(Role role, Subsystems subsystems) {
     return Stream.of(
             subsystems.duplicates.isShared() ? subsystems.duplicates.reason() : role.reason(),
             subsystems.staleDisk.reason(),
+            awaitsElection() ? subsystems.copy.reason() : "",
             subsystems.noMember(),
             subsystems.stalls.trouble(),
             subsystems.receiver.trouble(),
@@ -61,6 +62,10 @@ record StatusReport(Role role, Subsystems subsystems) {
         .filter(why -> !why.isEmpty())
         .distinct() // a removed member without a leader gives the same reason twice
         .collect(Collectors.joining("; "));
+  }
+
+  private boolean awaitsElection() {
+    return role.hearsPeers() && role.leader() == null && !subsystems.staleDisk.isOlder();
   }
 
   /** Returns the status, the reason why each request is pending, and how full each queue is. */

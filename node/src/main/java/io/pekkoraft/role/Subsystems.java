@@ -9,6 +9,7 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.role.context.RoleSettings;
+import io.pekkoraft.role.identity.CopiedDisk;
 import io.pekkoraft.role.identity.DuplicateProcesses;
 import io.pekkoraft.role.identity.OwnMembership;
 import io.pekkoraft.role.identity.PeerCheck;
@@ -45,6 +46,7 @@ public final class Subsystems {
   final PeerCheck peers;
   final DuplicateProcesses duplicates;
   final StaleDiskCheck staleDisk;
+  final CopiedDisk copy;
   final OwnMembership ownMembership;
 
   final PendingRequests requests = new PendingRequests();
@@ -76,6 +78,7 @@ public final class Subsystems {
     peers = new PeerCheck(node, ports);
     duplicates = peers.duplicates();
     staleDisk = peers.staleDisk();
+    copy = new CopiedDisk(node, ports.origin(), staleDisk);
     ownMembership = new OwnMembership(node, duplicates);
 
     held = new HeldRequests(settings);
@@ -193,6 +196,7 @@ public final class Subsystems {
     replies.leave();
     if (!node.hasFailed()) {
       duplicates.check();
+      copy.trustIfCaughtUpWith(node.contact().leaderOf(node.state().term()));
       fetch.check();
       applying.check(fetch.hasWillingSource());
       results.check();

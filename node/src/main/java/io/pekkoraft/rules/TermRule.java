@@ -1,6 +1,7 @@
 package io.pekkoraft.rules;
 
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
@@ -65,6 +66,7 @@ public final class TermRule {
         || message instanceof PeerMessage.Introduction
         || message instanceof PeerMessage.AboutNamesakes
         || message instanceof WakeUp
+        || message instanceof LogEndReport
         || message instanceof PeerMessage.ForwardProposal
         || message instanceof PeerMessage.ForwardReply;
   }

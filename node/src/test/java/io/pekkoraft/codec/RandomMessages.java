@@ -15,6 +15,7 @@ import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FetchSnapshot.Source;
 import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
@@ -118,6 +119,9 @@ final class RandomMessages {
                 random.nextLong(),
                 List.of(NodeId.of("node-2"), NodeId.of("node-3")).subList(0, random.nextInt(3))));
     makers.add(() -> new WakeUp(counter()));
+    makers.add(
+        () ->
+            new LogEndReport(counter(), random.nextBoolean(), position(), List.of(NodeId.of("a"))));
     makers.add(() -> new FlushNotice(counter(), counter()));
     makers.add(() -> new Outvoted(counter(), counter(), List.of(NodeId.of("a"), NodeId.of("b"))));
     makers.add(() -> new SnapshotWanted(counter(), counter(), null, counter(), random.nextInt(99)));

@@ -19,6 +19,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
+import io.pekkoraft.role.context.DiskOrigin;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.ArrayList;
@@ -303,6 +304,11 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public boolean awaitsStateCheck() {
     return false;
+  }
+
+  @Override
+  public DiskOrigin origin() {
+    return DiskOrigin.UNKNOWN;
   }
 
   @Override

@@ -10,14 +10,16 @@ import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import io.pekkoraft.testkit.invariant.Invariants;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * One random run with a copied data directory: a member either runs in two processes, or restarts
- * from an old copy. Safety is guaranteed only after the other members have detected this, so the
+ * from an old copy. If safety is guaranteed only after the other members have detected this, the
  * run first gives them time without faults. Random network faults follow, and then the group must
  * recover.
  */
@@ -35,6 +37,9 @@ final class IdentitySwarm {
    * may arrive ten seconds late.
    */
   private static final Duration UNTIL_TRUSTED = SECOND.multipliedBy(25);
+
+  /** The time within which the peers store a start number that a busy member has renewed. */
+  private static final Duration UNTIL_RENEWED = SECOND.multipliedBy(15);
 
   private final SplittableRandom random;
   private final SplittableRandom leaders;
@@ -70,8 +75,10 @@ final class IdentitySwarm {
     swarm.must("a leader is elected", () -> swarm.world.leader() != SwarmWorld.NOBODY);
     if (seed % 2 == 0) {
       swarm.runTwoProcesses();
-    } else {
+    } else if (seed % 4 == 1) {
       swarm.runOlderCopy();
+    } else {
+      swarm.runOlderCopyAmongAbsent();
     }
     swarm.world.calm();
     new Recovery(swarm.simulation).check(() -> swarm.clients = false);
@@ -225,6 +232,49 @@ final class IdentitySwarm {
         return;
       }
     }
+  }
+
+  /**
+   * The member returns on an older copy among the members that have missed the same entries, while
+   * all that have them are down. Invariant I4 fails if that majority elects a leader.
+   */
+  private void runOlderCopyAmongAbsent() {
+    List<SimulatedMember> others = new ArrayList<>(simulation.nodes());
+    Collections.shuffle(others, new Random(random.nextLong()));
+    SimulatedMember member = others.remove(0);
+    List<SimulatedMember> absent = others.subList(0, others.size() / 2);
+    List<SimulatedMember> holders = others.subList(others.size() / 2, others.size());
+    elapse(15_000);
+    boolean isImage = random.nextBoolean();
+    SimulatedDisk older = isImage ? member.disk().copy() : member.disk().copyOfFiles();
+    if (isImage) {
+      simulation.elapse(UNTIL_RENEWED); // otherwise nobody could know
+    }
+    absent.forEach(SimulatedMember::crash);
+    simulation.elapse(UNTIL_RENEWED);
+    holders.forEach(SimulatedMember::crash);
+    member.crash();
+    member.putBack(older);
+    simulation.nodes().forEach(node -> simulation.invariants().expectAlarm(node));
+    member.start();
+    absent.forEach(SimulatedMember::start);
+
+    faults(
+        () -> {
+          SimulatedMember any =
+              random.nextBoolean() ? member : absent.get(random.nextInt(absent.size()));
+          if (random.nextInt(3) == 0) {
+            any.crash();
+            any.start();
+          }
+        });
+
+    world.calm();
+    holders.stream().filter(node -> !node.isRunning()).forEach(SimulatedMember::start);
+    must(
+        "the member learns of its loss, or its copied files catch up",
+        UNTIL_TRUSTED,
+        () -> member.knowsItsLoss() || (!isImage && !member.disk().isCopy()));
   }
 
   private void runOlderCopy() {

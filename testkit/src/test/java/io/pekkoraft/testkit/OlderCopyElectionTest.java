@@ -3,7 +3,13 @@ package io.pekkoraft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.message.LogEndReport;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage.Acknowledged;
+import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.testkit.engine.SimulatedDisk;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
@@ -12,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A member returns on an older copy of its disk while the leader is down, and meets a member that
@@ -100,16 +108,145 @@ class OlderCopyElectionTest {
     restored.start();
     simulation.elapse(SECOND.dividedBy(10));
 
+    simulation.network().rules().lose(sent -> isPreVoteOf(absent, sent));
+    simulation.network().healAll();
+
+    assertThatTheGroupWaitsForTheLeader();
+  }
+
+  @Test
+  void copied_files_wait_for_all_voters_even_if_nobody_remembers_the_newer_state() {
+    absent.crash();
+    SimulatedDisk copy = restored.disk().copyOfFiles();
+    loseWritesTo(copy);
+    restored.start();
+    absent.start();
+    simulation.elapse(SECOND.multipliedBy(30));
+    assertThat(leaders()).isEmpty();
+    assertThat(restored.status().reason()).contains("is a copy", "start [" + leader.id() + "]");
+
+    // The former leader answers, but cannot stand, and has the only log that may be elected.
+    simulation.network().rules().lose(sent -> isPreVoteOf(leader, sent));
+    leader.start();
+    simulation.elapse(SECOND.multipliedBy(30));
+    assertThat(leaders()).isEmpty();
+
+    simulation.network().rules().clear();
+    assertThat(awaitLeader()).isSameAs(leader);
+  }
+
+  @Test
+  void copied_files_do_not_vote_a_second_time_in_a_term() {
+    SimulatedDisk copy = restored.disk().copyOfFiles();
+    simulation.elapse(SECOND);
+    leader.crash();
+    simulation.network().rules().lose(sent -> isPreVoteOf(restored, sent));
+    simulation.network().hold(sent -> sent.message() instanceof VoteReply);
+    simulation.await(() -> !simulation.network().held().isEmpty(), SECOND.multipliedBy(5));
+    long term = absent.state().term();
+    absent.pause(); // as a candidate, for which the restored member has voted
+    restored.crash();
+    restored.putBack(copy);
+    restored.start();
+    leader.start();
+    simulation.network().discardHeld();
+    simulation.network().holdNoMore();
+    simulation.network().cut(absent.index(), leader.index());
     simulation
         .network()
         .rules()
         .lose(
             sent ->
-                sent.message() instanceof PreVoteRequest
-                    && sent.header().from().equals(absent.id()));
-    simulation.network().healAll();
+                sent.header().from().equals(absent.id())
+                    && !(sent.message() instanceof LogEndReport
+                        || sent.message() instanceof Acknowledged));
+    absent.resume();
 
-    assertThatTheGroupWaitsForTheLeader();
+    simulation.elapse(SECOND.multipliedBy(20));
+
+    assertThat(restored.status().reason()).contains("is a copy").doesNotContain("start [");
+    assertThat(restored.state().term()).isLessThan(term);
+  }
+
+  @Test
+  void a_moved_member_votes_again_as_soon_as_it_has_caught_up_with_the_leader() {
+    restored.crash();
+    restored.disk().becomeCopyOfFiles();
+    commit(3);
+    restored.start();
+    simulation.elapse(SECOND.dividedBy(2));
+
+    leader.crash();
+
+    commit(1);
+  }
+
+  @Test
+  void a_member_stays_in_doubt_while_it_lacks_the_entries_of_the_leaders_term() {
+    restored.crash();
+    restored.disk().becomeCopyOfFiles();
+    simulation.operations().transfer(leader, absent.id(), SECOND);
+    simulation.elapse(SECOND);
+    simulation
+        .network()
+        .rules()
+        .lose(
+            sent ->
+                sent.message() instanceof AppendEntries
+                    && sent.header().to().equals(restored.id()));
+
+    restored.start();
+    simulation.elapse(SECOND.multipliedBy(3));
+
+    assertThat(restored.status().leader()).isEqualTo(absent.id());
+    assertThat(restored.disk().isCopy()).isTrue();
+  }
+
+  @Test
+  void copied_files_also_wait_for_a_voter_that_was_added_after_the_copy() {
+    SimulatedDisk copy = restored.disk().copyOfFiles();
+    SimulatedMember added = simulation.join();
+    added.start();
+    Configuration before = simulation.configuration();
+    Configuration after = before.without(absent.id()).withVoter(added.member());
+    simulation.operations().changeMembers(leader, before, after, SECOND, SECOND.multipliedBy(2));
+    simulation.elapse(SECOND.multipliedBy(2));
+    assertThat(simulation.configuration()).isEqualTo(after);
+    simulation.operations().transfer(leader, added.id(), SECOND);
+    simulation.await(added::isLeader, SECOND);
+    simulation.elapse(SECOND);
+    leader.crash();
+    commit(3);
+    added.crash();
+    restored.crash();
+    restored.putBack(copy);
+
+    restored.start();
+    leader.start();
+    simulation.elapse(SECOND.multipliedBy(20));
+
+    assertThat(leaders()).isEmpty();
+    assertThat(restored.status().reason()).contains("start [" + added.id() + "]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "3, 1", "5, 0"})
+  void members_that_were_all_moved_elect_a_leader(int size, int witnesses) {
+    Simulator moved = CheckedSimulator.of(size, witnesses, 0, RaftTestKit.SETTINGS, 0, 7, "moved");
+    moved.nodes().forEach(SimulatedMember::start);
+    moved.elapse(SECOND.multipliedBy(5));
+    moved.nodes().forEach(SimulatedMember::crash);
+    moved.nodes().forEach(node -> node.disk().becomeCopyOfFiles());
+
+    moved.nodes().forEach(SimulatedMember::start);
+    moved.elapse(SECOND.multipliedBy(5));
+
+    assertThat(moved.nodes()).anyMatch(SimulatedMember::isLeader);
+    assertThat(moved.nodes()).noneMatch(node -> node.disk().isCopy());
+  }
+
+  private static boolean isPreVoteOf(SimulatedMember asker, Envelope sent) {
+    return sent.message() instanceof PreVoteRequest && sent.header().from().equals(asker.id());
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -180,6 +181,10 @@ final class MessageExamples {
     examples.put("resignation", new Resignation(8));
     examples.put(
         "outvoted", new Outvoted(8, 300, List.of(NodeId.of("node-1"), NodeId.of("node-3"))));
+    examples.put(
+        "log-end",
+        new LogEndReport(
+            8, true, new LogPosition(7, 300), List.of(NodeId.of("node-1"), NodeId.of("node-3"))));
     examples.put("wake-up", new WakeUp(8));
     examples.put("flush-notice", new FlushNotice(8, 300));
     return examples;

@@ -61,6 +61,7 @@ final class Catalog {
           RemovalOperation.fromAllGroups(),
           new RetirementOperation(),
           new MoveOperation(),
+          new OlderCopyOperation(),
           new UpgradeOperation(),
           new RecoveryOperation(),
           new ReplacedMembersOperation(),

@@ -223,7 +223,7 @@ final class Deployment {
     Machine old = node.machine;
     old.disk().settle();
     node.machine = newMachine(node + "-" + run.world.machines().size());
-    node.machine.disk().putBack(old.disk().copy());
+    node.machine.disk().putBackFiles(old.disk().copy());
     hasMoved = true;
     nodes.forEach(each -> each.listed = members());
     run.story.tell(node + " moves to the host " + node.machine);

@@ -211,6 +211,8 @@ public interface NodePorts {
   /** Replaces the verdict on disk, or removes it if the argument is null. There is no reply. */
   void storeVerdict(@Nullable StoredVerdict verdict);
 
+  DiskOrigin origin();
+
   /** Lifts the throttling of snapshot writes and transfers for the given time. */
   void hurrySnapshots(long forNanos);
 

@@ -32,7 +32,7 @@ public final class PeerCheck {
     this.ports = ports;
     this.bootIds = node.bootIds();
     this.duplicates = new DuplicateProcesses(node, bootIds, peer -> staleDisk().outlives(peer));
-    this.staleDisk = new StaleDiskCheck(node, bootIds, duplicates);
+    this.staleDisk = new StaleDiskCheck(node, ports.origin(), bootIds, duplicates);
   }
 
   public DuplicateProcesses duplicates() {

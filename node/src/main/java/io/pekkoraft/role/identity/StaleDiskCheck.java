@@ -5,6 +5,7 @@ import io.pekkoraft.log.MemberStart;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
+import io.pekkoraft.role.context.DiskOrigin;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.PeerBootIds;
 import io.pekkoraft.rules.LossRule;
@@ -33,7 +34,7 @@ import java.util.Set;
  * dismissed from the group.
  *
  * <p>The check has a gap: a peer that has heard no number since the copy was made cannot recognize
- * the copy.
+ * the copy. {@link CopiedDisk} closes that gap if the copy was made file by file.
  */
 public final class StaleDiskCheck {
   /** The number of election timeouts after which all members would know of a duplicate process. */
@@ -43,6 +44,7 @@ public final class StaleDiskCheck {
   private static final int RENEWAL_TIMEOUTS = 10;
 
   private final NodeContext node;
+  private final DiskOrigin origin;
   private final PeerBootIds bootIds;
   private final DuplicateProcesses duplicates;
   private final Set<NodeId> answered = new HashSet<>();
@@ -59,8 +61,10 @@ public final class StaleDiskCheck {
   private long renewedNanos;
   private long renewedIndex;
 
-  StaleDiskCheck(NodeContext node, PeerBootIds bootIds, DuplicateProcesses duplicates) {
+  StaleDiskCheck(
+      NodeContext node, DiskOrigin origin, PeerBootIds bootIds, DuplicateProcesses duplicates) {
     this.node = node;
+    this.origin = origin;
     this.bootIds = bootIds;
     this.duplicates = duplicates;
   }
@@ -237,6 +241,7 @@ public final class StaleDiskCheck {
         && !node.state().configuration().others(node.self()).isEmpty()) {
       renewedNanos = now;
       renewedIndex = last;
+      origin.logGrew(now);
       take(LossRule.nextStart(start, node.identity().bootId()));
     }
   }

@@ -11,4 +11,14 @@ public final class DirectoryStorageProvider implements StorageProvider {
   public Storage open(Path directory) throws IOException {
     return DirectoryStorage.open(directory);
   }
+
+  @Override
+  public boolean isCopy(Path directory) throws IOException {
+    return InodeMark.isCopy(directory);
+  }
+
+  @Override
+  public void markOriginal(Path directory) throws IOException {
+    InodeMark.renew(directory);
+  }
 }

@@ -42,6 +42,17 @@ public interface StorageProvider {
     }
   }
 
+  /**
+   * Returns whether the files of a directory were copied or put back since {@link #markOriginal}.
+   * Returns false if the directory has no mark, or if this provider cannot tell.
+   */
+  default boolean isCopy(Path directory) throws IOException {
+    return false;
+  }
+
+  /** Declares the present files to be the originals, unlike all copies that were made so far. */
+  default void markOriginal(Path directory) throws IOException {}
+
   /** Instantiates the provider with the given class name. */
   static StorageProvider named(String className, ClassLoader loader) {
     try {

@@ -18,6 +18,7 @@ import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.DiskOrigin;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Asked;
 import io.pekkoraft.testkit.NodeUnderTest;
@@ -272,6 +273,11 @@ public final class ManualPorts implements NodePorts, NodeObserver {
   @Override
   public boolean awaitsStateCheck() {
     return false;
+  }
+
+  @Override
+  public DiskOrigin origin() {
+    return DiskOrigin.UNKNOWN;
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
+import io.pekkoraft.role.context.DiskOrigin;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * member's recovery code for that, so its results are an independent check of the state that the
  * member recovers.
  */
-public final class SimulatedDisk {
+public final class SimulatedDisk implements DiskOrigin {
   private final Founded founded;
   private final Map<String, byte[]> files = new HashMap<>();
   private final List<LogBatch> batches = new ArrayList<>();
@@ -33,6 +34,7 @@ public final class SimulatedDisk {
   private int replaced;
 
   private boolean fresh = true;
+  private boolean isCopy;
   private @Nullable StoredVerdict verdict;
 
   // The result of applying all durable batches in order.
@@ -53,7 +55,7 @@ public final class SimulatedDisk {
     this.founded = founded;
   }
 
-  /** Returns a copy of this disk, like a backup or a snapshot of the volume. */
+  /** Returns a copy of this disk, like a snapshot of the volume, which cannot be noticed. */
   public SimulatedDisk copy() {
     SimulatedDisk copy = new SimulatedDisk(founded);
     copy.files.putAll(files);
@@ -61,6 +63,7 @@ public final class SimulatedDisk {
     copy.descriptor = descriptor;
     copy.replaced = replaced;
     copy.fresh = fresh;
+    copy.isCopy = isCopy;
     copy.verdict = verdict;
     copy.hardState = hardState;
     copy.hashes = hashes.clone();
@@ -69,6 +72,36 @@ public final class SimulatedDisk {
     copy.nextFile = nextFile;
     return copy;
   }
+
+  /** Returns a copy as {@code cp} or {@code tar} makes it, which the member notices. */
+  public SimulatedDisk copyOfFiles() {
+    SimulatedDisk copy = copy();
+    copy.becomeCopyOfFiles();
+    return copy;
+  }
+
+  /** Replaces the files with copies that are up to date, as when the member is moved. */
+  public void becomeCopyOfFiles() {
+    isCopy = true;
+  }
+
+  @Override
+  public boolean isCopy() {
+    return isCopy;
+  }
+
+  @Override
+  public String markers() {
+    return "COPIED-*";
+  }
+
+  @Override
+  public void trust() {
+    isCopy = false;
+  }
+
+  @Override
+  public void logGrew(long nowNanos) {} // every simulated copy of files is noticed
 
   public DiskTrouble trouble() {
     return trouble;

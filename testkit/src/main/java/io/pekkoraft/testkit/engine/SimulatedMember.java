@@ -52,6 +52,9 @@ public final class SimulatedMember {
   /** The disks that this member has lost, by incarnation. */
   private final Map<Long, SimulatedDisk> lost = new HashMap<>();
 
+  /** The older copy that was put back, if it was made file by file. */
+  private @Nullable SimulatedDisk copiedFiles;
+
   private boolean knowsItsLoss;
   private boolean paused;
   private long pausedNanos;
@@ -125,6 +128,15 @@ public final class SimulatedMember {
     Member known = members.member(id());
     SimulatedDisk former = lost.get(known == null ? incarnation() : known.incarnation());
     return former == null ? disk : former;
+  }
+
+  /**
+   * Returns whether the member that the configuration lists has stored this entry. Copied files
+   * count beside the disk that they have replaced, because their member may catch up.
+   */
+  public boolean hasStored(Configuration members, long index, long hash) {
+    return promised(members).holds(index, hash)
+        || (disk == copiedFiles && members.has(id(), incarnation()) && disk.holds(index, hash));
   }
 
   public boolean isDamaged() {
@@ -267,6 +279,7 @@ public final class SimulatedMember {
     simulation.note(this, "has an older copy of its disk");
     lost.putIfAbsent(incarnation(), disk);
     disk = copy;
+    copiedFiles = copy.isCopy() ? copy : null;
     simulation.invariants().wiped(this);
   }
 

@@ -18,6 +18,7 @@ import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.DiskOrigin;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.workload.SimulatedState;
@@ -188,6 +189,11 @@ public final class SimulatedProcess implements NodePorts {
   @Override
   public void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes) {
     storage.storeSnapshotPart(snapshot, offset, bytes);
+  }
+
+  @Override
+  public DiskOrigin origin() {
+    return node.disk();
   }
 
   @Override

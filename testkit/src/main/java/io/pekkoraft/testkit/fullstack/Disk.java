@@ -58,6 +58,7 @@ public final class Disk {
   private long refusedWrites;
   private boolean limitSeen;
   private boolean spoiled;
+  private boolean hasCopiedFiles;
   private long piecesLost;
   private long piecesKept;
 
@@ -307,6 +308,7 @@ public final class Disk {
   public void wipe() {
     notInUse();
     version++;
+    hasCopiedFiles = false;
     directories.values().forEach(SimulatedDirectory::wipe);
   }
 
@@ -362,6 +364,24 @@ public final class Disk {
   public void putBack(Copy copy) {
     wipe();
     copy.directories.forEach((path, files) -> directories.put(path, SimulatedDirectory.of(files)));
+  }
+
+  /** Like {@link #putBack}, but as {@code cp} or {@code tar} does it, which the node notices. */
+  @InternalApi
+  public void putBackFiles(Copy copy) {
+    putBack(copy);
+    hasCopiedFiles = true;
+  }
+
+  /** Returns true from {@link #putBackFiles} until {@link #markOriginal}. */
+  @InternalApi
+  public boolean hasCopiedFiles() {
+    return hasCopiedFiles;
+  }
+
+  @InternalApi
+  public void markOriginal(MachineBoot boot) {
+    hasCopiedFiles &= boot.isOver();
   }
 
   /** Returns whether a file was ever corrupted. */

@@ -264,7 +264,7 @@ public final class CommitChecks {
     for (SimulatedMember node : simulation.nodes()) {
       boolean holds =
           simulation.network().copies().withSameId(node).stream()
-              .anyMatch(process -> process.promised(members).holds(index, hash));
+              .anyMatch(process -> process.hasStored(members, index, hash));
       if (holds) {
         holding.add(node.id());
       }

@@ -9,6 +9,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FlushNotice;
+import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
@@ -181,6 +182,8 @@ public final class MessageDescriptions {
           request(Outvoted.class, "outvoted", "other")
               .field("index", Outvoted::index, INDEX)
               .field("majority", verdict -> verdict.majority().size()),
+          request(LogEndReport.class, "log ends at {index}", "other")
+              .field("index", end -> end.last().index(), INDEX),
           request(Resignation.class, "resign", "other"),
           request(FlushNotice.class, "flushed {index}", "other")
               .field("index", FlushNotice::index, INDEX));

@@ -15,6 +15,7 @@ import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.DiskOrigin;
 import io.pekkoraft.role.context.NodePorts;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -208,6 +209,11 @@ final class ScriptedPorts implements NodePorts {
   @Override
   public boolean awaitsStateCheck() {
     return delegate.awaitsStateCheck();
+  }
+
+  @Override
+  public DiskOrigin origin() {
+    return delegate.origin();
   }
 
   @Override

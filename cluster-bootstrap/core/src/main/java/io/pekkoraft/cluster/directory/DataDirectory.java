@@ -9,6 +9,7 @@ import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.file.StoreDirectories;
+import io.pekkoraft.role.context.DiskOrigin;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +85,9 @@ public final class DataDirectory implements AutoCloseable {
   /** Caches the names of all set-aside directories. Null if they have to be listed again. */
   private @Nullable List<String> allSetAside;
 
+  /** Null while a tool writes the directory, because its result may still be taken elsewhere. */
+  private volatile @Nullable CopiedFiles copied;
+
   private boolean isClosed;
 
   private DataDirectory(
@@ -103,7 +108,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the directory of a node, creating it if there is none. Blocks.
+   * Opens the directory of a node for a tool, creating it if there is none. Blocks.
    *
    * @param provider opens the directory and its subdirectories
    * @param random supplies the incarnation of a new directory, and of each new member of a group
@@ -112,12 +117,21 @@ public final class DataDirectory implements AutoCloseable {
    */
   static DataDirectory open(
       StorageProvider provider, Path path, String cluster, NodeId node, LongSupplier random) {
-    return open(provider, path, new Ownership.Claim(cluster, node, false, false), random);
+    return open(provider, path, new Ownership.Claim(cluster, node, false, false), random, false);
   }
 
   /** Opens or creates the directory for the node that the claim describes. Blocks. */
   public static DataDirectory open(
       StorageProvider provider, Path path, Ownership.Claim claim, LongSupplier random) {
+    return open(provider, path, claim, random, true);
+  }
+
+  private static DataDirectory open(
+      StorageProvider provider,
+      Path path,
+      Ownership.Claim claim,
+      LongSupplier random,
+      boolean runsMembers) {
     boolean local = provider instanceof DirectoryStorageProvider;
     Path directory =
         local ? LocalDirectory.requireUnambiguous(path) : path.toAbsolutePath().normalize();
@@ -130,14 +144,17 @@ public final class DataDirectory implements AutoCloseable {
       try {
         DirectoryRewrite.requireFinished(directory, files);
         Ownership found = Ownership.of(provider, directory, files, claim, random);
-        return new DataDirectory(
-            provider,
-            directory,
-            files,
-            found.owner(),
-            random,
-            found.incarnations(),
-            DeletionFile.readAll(files));
+        DataDirectory opened =
+            new DataDirectory(
+                provider,
+                directory,
+                files,
+                found.owner(),
+                random,
+                found.incarnations(),
+                DeletionFile.readAll(files));
+        opened.copied = runsMembers ? CopiedFiles.open(provider, directory, files) : null;
+        return opened;
       } catch (IOException | RuntimeException failed) {
         files.close();
         throw failed;
@@ -166,6 +183,16 @@ public final class DataDirectory implements AutoCloseable {
   /** Returns the storage for the directory's top-level files. */
   public Storage files() {
     return files;
+  }
+
+  /**
+   * Tells a group's member whether its files are copies.
+   *
+   * @param mayBlock runs the file operations
+   */
+  public DiskOrigin origin(String group, Executor mayBlock) {
+    CopiedFiles known = copied;
+    return known == null ? DiskOrigin.UNKNOWN : known.of(group, mayBlock);
   }
 
   /** Opens and locks the directory of the write-ahead log. Blocks. */
@@ -332,6 +359,7 @@ public final class DataDirectory implements AutoCloseable {
     return file.equals(GROUP + group)
         || file.matches(Pattern.quote(SET_ASIDE + group) + "-[0-9a-f]{16}")
         || file.equals(DeletionFile.name(group))
+        || file.equals(CopiedFiles.name(group))
         || file.equals(GrowthMark.name(group));
   }
 
@@ -470,6 +498,9 @@ public final class DataDirectory implements AutoCloseable {
     for (String directory : directories) {
       DirectoryTree.delete(provider, path.resolve(directory));
     }
+    if (copied != null) {
+      copied.forget(name);
+    }
     new GrowthMark(files, name).remove();
     files.syncDirectory();
     store(name, new DeletionFile(deletion.successor(), false, deletion.logsLeft()));
@@ -497,6 +528,9 @@ public final class DataDirectory implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     isClosed = true;
+    if (copied != null) {
+      copied.close();
+    }
     files.close();
   }
 

@@ -19,6 +19,7 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.observe.GroupLogs;
+import io.pekkoraft.role.context.DiskOrigin;
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
@@ -41,6 +42,7 @@ final class LocalMembership {
   private final GroupPolicy policy;
   private final GrowthMark growth;
   private final boolean wasGrown;
+  private final DiskOrigin origin;
   private final FormerMembers former = new FormerMembers();
 
   /** The member's directory. It is replaced when the node rejoins as a new member. */
@@ -73,6 +75,7 @@ final class LocalMembership {
     this.participation = participation;
     this.here = here;
     this.directory = data.group(group);
+    this.origin = data.origin(group, here.mayBlock());
     this.growth = new GrowthMark(data.files(), group);
     this.wasGrown = listsOnlyItself() && growth.isSet();
     this.isAlone =
@@ -265,6 +268,7 @@ final class LocalMembership {
         configuration.maxRequests(),
         here.isWitness(identity().node()),
         directory.followsDeleted(),
-        here.writeGate());
+        here.writeGate(),
+        origin);
   }
 }

@@ -13,6 +13,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.InodeMark;
 import io.pekkoraft.persistence.file.StoreDirectories;
 import io.pekkoraft.persistence.snapshot.SnapshotInspection;
 import io.pekkoraft.persistence.wal.format.WalException;
@@ -116,6 +117,8 @@ public final class KeptGroups {
           || data.path().startsWith(child)
           || name.equals(IncarnationsFile.NAME)
           || name.equals(StoreDirectories.DESCRIPTORS)
+          // The mark goes along only if the kept groups have to stay in doubt.
+          || (name.equals(InodeMark.NAME) && !InodeMark.isCopy(node.path()))
           || VolumeSwap.isBesideContent(child)
           || replaced.stream().anyMatch(group -> DataDirectory.isOfGroup(name, group))) {
         continue;

@@ -24,6 +24,17 @@ public final class SimulatedStorageProvider implements StorageProvider {
   }
 
   @Override
+  public boolean isCopy(Path directory) {
+    return MachineBoot.current().machine().disk().hasCopiedFiles();
+  }
+
+  @Override
+  public void markOriginal(Path directory) {
+    MachineBoot boot = MachineBoot.current();
+    boot.machine().disk().markOriginal(boot);
+  }
+
+  @Override
   public List<String> directories(Path directory) {
     return MachineBoot.current().machine().disk().directories(directory.toString());
   }
