@@ -36,9 +36,9 @@ public final class EarlyStart extends ExtensionId<Extension> {
       OpenRemoting.warnOfUnusedSecret(system);
       return new Extension() {};
     }
-    PekkoRaft raft = PekkoRaft.get(system);
     Config config = system.settings().config();
-    PluginReport.log(config, system.dynamicAccess().classLoader());
+    PluginReport.check(config, system.dynamicAccess().classLoader());
+    PekkoRaft raft = PekkoRaft.get(system);
     if (Development.isOn(config)) {
       Development.formCluster(system);
     }

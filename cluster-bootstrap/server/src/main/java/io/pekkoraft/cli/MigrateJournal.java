@@ -226,10 +226,10 @@ public final class MigrateJournal implements Callable<Integer> {
   }
 
   /**
-   * Suppresses the node's advice to remove the other persistence plugins, because a migration needs
-   * them. A node gives that advice only if {@code pekko-raft.journal.enabled} was set by including
-   * {@code pekko-raft-journal.conf}. So this method sets the same value again, and the value no
-   * longer has that file as its origin.
+   * Lets the node start with other persistence plugins, because a migration needs them. A node
+   * objects to them only if {@code pekko-raft.journal.enabled} was set by including {@code
+   * pekko-raft-journal.conf}. So this method sets the same value again, and the value no longer has
+   * that file as its origin.
    */
   private static Config withOtherPlugins(Config config) {
     String enabled = "pekko-raft.journal.enabled";

@@ -64,6 +64,7 @@ final class CartsDatabase implements AutoCloseable {
             "-Dconfig.resource=dev.conf",
             "-Dcarts.http.port=" + httpPort,
             "-Dpekko.management.http.port=" + FreePorts.take(),
+            "-Dpekko-raft.journal.enabled=on",
             "-Dpekko.persistence.journal.plugin=jdbc-journal",
             "-Dpekko.persistence.snapshot-store.plugin=jdbc-snapshot-store",
             "-Dpekko.persistence.state.plugin=jdbc-durable-state-store"));

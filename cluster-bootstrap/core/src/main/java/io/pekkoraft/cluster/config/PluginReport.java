@@ -1,18 +1,21 @@
 package io.pekkoraft.cluster.config;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.cluster.OperatorException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the active persistence plugins and downing provider. Warns if an application includes one of
- * our configuration files, but overrides the plugins that the file selects.
+ * Logs the active persistence plugins and downing provider, and compares them with those that our
+ * included configuration files select.
  *
- * <p>A mix of plugins is not refused, because applications need it while they switch plugins node
- * by node, or if they use two journals.
+ * <p>Another store is refused, unless the application restates {@code pekko-raft.journal.enabled}
+ * to say that it uses two journals. Another downing provider only causes a warning, because the
+ * rolling switch needs it. So does another read journal, which is harmless unless it is used.
  */
 public final class PluginReport {
   private static final Logger LOG = LoggerFactory.getLogger(PluginReport.class);
@@ -21,7 +24,13 @@ public final class PluginReport {
   private static final String DOWNING = "pekko.cluster.downing-provider-class";
   private static final String OUR_DOWNING = "io.pekkoraft.downing.actor.RaftDowningProvider";
   private static final String OUR_QUERY = "pekko-raft.journal.query";
+  private static final String ENABLED = "pekko-raft.journal.enabled";
   private static final String CLASS = ".class";
+  private static final String UNSET = "none";
+
+  /** With these plugin ids nothing is stored, so no data ends up in the wrong place. */
+  private static final List<String> NO_STORE =
+      List.of(UNSET, "pekko.persistence.no-snapshot-store");
 
   /** Pekko itself defines read journals in these sections, so they do not cause a warning. */
   private static final List<String> BUILT_IN =
@@ -50,15 +59,19 @@ public final class PluginReport {
 
   private PluginReport() {}
 
-  public static void log(Config config, ClassLoader loader) {
+  /**
+   * @throws OperatorException if a setting overrides a store that the journal's include selects
+   */
+  public static void check(Config config, ClassLoader loader) {
     LOG.info(
         "In force: journal {}, snapshot store {}, durable-state store {}, downing provider {}",
         value(config, Store.EVENTS.setting),
         value(config, Store.SNAPSHOTS.setting),
         value(config, Store.STATES.setting),
         value(config, DOWNING));
-    if (isFrom(JOURNAL_INCLUDE, config, "pekko-raft.journal.enabled")) {
-      warnOfOtherStores(config, loader);
+    if (isFrom(JOURNAL_INCLUDE, config, ENABLED)) {
+      refuseOtherStores(config);
+      warnOfOtherReadJournals(config, loader);
     }
     if (isFrom(CLUSTER_INCLUDE, config, "pekko-raft.downing.mode")
         && !value(config, DOWNING).equals(OUR_DOWNING)) {
@@ -70,17 +83,28 @@ public final class PluginReport {
     }
   }
 
-  private static void warnOfOtherStores(Config config, ClassLoader loader) {
-    for (Store store : Store.values()) {
-      if (!store.isReplicated(config)) {
-        LOG.warn(
-            "{} overrides {}, so {} do not go to the replicated journal. Remove that setting. See"
-                + " docs/move.md.",
-            described(config, store.setting),
-            JOURNAL_INCLUDE,
-            store.content);
-      }
+  private static void refuseOtherStores(Config config) {
+    List<String> overrides =
+        Stream.of(Store.values())
+            .filter(store -> !store.isReplicated(config))
+            .filter(store -> !NO_STORE.contains(value(config, store.setting)))
+            .map(
+                store ->
+                    "%s overrides %s, so %s would not go to the replicated journal."
+                        .formatted(
+                            described(config, store.setting), JOURNAL_INCLUDE, store.content))
+            .toList();
+    if (!overrides.isEmpty()) {
+      throw OperatorException.configuration(
+          String.join(" ", overrides)
+              + " Remove each such setting, after importing any data that its plugin holds. To keep"
+              + " using that plugin, write "
+              + ENABLED
+              + " = on below the include. See docs/move.md.");
     }
+  }
+
+  private static void warnOfOtherReadJournals(Config config, ClassLoader loader) {
     if (Store.EVENTS.isReplicated(config)) {
       for (String id : otherReadJournals(config, loader)) {
         LOG.warn(
@@ -132,6 +156,6 @@ public final class PluginReport {
   }
 
   private static String value(Config config, String key) {
-    return config.hasPath(key) && !config.getString(key).isBlank() ? config.getString(key) : "none";
+    return config.hasPath(key) && !config.getString(key).isBlank() ? config.getString(key) : UNSET;
   }
 }

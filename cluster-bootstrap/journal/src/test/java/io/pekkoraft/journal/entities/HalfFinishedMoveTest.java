@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.entities;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -23,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests the startup messages of an application that is migrating from the JDBC journal, and still
- * has the JDBC plug-in on its class path.
+ * Tests the start of an application that is migrating from the JDBC journal, and still has the JDBC
+ * plug-in on its class path.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -55,7 +56,11 @@ class HalfFinishedMoveTest {
 
   private List<String> warnings(String settings) {
     Config config = ConfigFactory.load(ConfigFactory.parseString(INCLUDES + settings));
-    return logged(Level.WARN, () -> PluginReport.log(config, getClass().getClassLoader()));
+    return logged(Level.WARN, () -> PluginReport.check(config, getClass().getClassLoader()));
+  }
+
+  private static void start(String settings) {
+    ApplicationTestKit.of(system -> {}).config(INCLUDES + settings).start().close();
   }
 
   @Test
@@ -65,20 +70,35 @@ class HalfFinishedMoveTest {
             .filter(line -> line.startsWith("In force"))
             .findFirst()
             .orElseThrow();
-    Runnable start = () -> ApplicationTestKit.of(system -> {}).config(INCLUDES).start().close();
-    assertThat(logged(Level.INFO, start)).filteredOn(shown::equals).hasSize(3);
+    assertThat(logged(Level.INFO, () -> start(""))).filteredOn(shown::equals).hasSize(3);
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
         "pekko.persistence.journal.plugin = jdbc-journal",
-        "pekko.persistence.snapshot-store.plugin = jdbc-snapshot-store",
-        "pekko.persistence.state.plugin = jdbc-durable-state-store",
-        "pekko.cluster.downing-provider-class ="
-            + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
+        "pekko.persistence.snapshot-store.plugin = pekko.persistence.snapshot-store.local",
+        "pekko.persistence.state.plugin = jdbc-durable-state-store"
       })
-  void the_warning_about_an_overridden_include_names_the_setting_and_its_line(String setting) {
+  void a_node_does_not_start_if_an_old_setting_overrides_the_journals_include(String setting) {
+    assertThatThrownBy(() -> start(setting))
+        .hasStackTraceContaining(setting + " (")
+        .hasStackTraceContaining("pekko-raft.journal.enabled = on below the include");
+  }
+
+  @Test
+  void the_refusal_names_each_old_setting_with_its_line() {
+    String journal = "pekko.persistence.journal.plugin = jdbc-journal";
+    String states = "pekko.persistence.state.plugin = jdbc-durable-state-store";
+    assertThatThrownBy(() -> warnings(journal + "\n" + states))
+        .hasMessageContainingAll(journal + " (String: 3)", states + " (String: 4)");
+  }
+
+  @Test
+  void the_warning_about_another_downing_provider_names_the_setting_and_its_line() {
+    String setting =
+        "pekko.cluster.downing-provider-class ="
+            + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider";
     assertThat(warnings(REDIRECTED + setting))
         .singleElement()
         .asString()
@@ -88,8 +108,7 @@ class HalfFinishedMoveTest {
   @Test
   void the_warning_about_a_leftover_jdbc_read_journal_gives_the_fix() {
     assertThat(warnings("")).singleElement().asString().contains(REDIRECTED.strip());
-    assertThat(warnings("pekko.persistence.journal.plugin = jdbc-journal"))
-        .noneMatch(warning -> warning.contains("read journal"));
+    assertThat(warnings("pekko.persistence.journal.plugin = \"\"")).isEmpty();
   }
 
   @ParameterizedTest
@@ -98,9 +117,12 @@ class HalfFinishedMoveTest {
         REDIRECTED,
         REDIRECTED + "mine = ${pekko-raft.journal.events}, pekko.persistence.journal.plugin = mine",
         REDIRECTED + "ticket.class = 2, \"a b\".class = [first], seat.class = \"no/such class\"",
+        REDIRECTED
+            + "pekko.persistence.snapshot-store.plugin = pekko.persistence.no-snapshot-store",
+        REDIRECTED + "pekko.persistence.state.plugin = \"\"",
         "pekko-raft.journal.enabled = on, pekko.persistence.journal.plugin = jdbc-journal"
       })
-  void neither_a_finished_migration_nor_a_deliberate_use_of_both_journals_causes_a_warning(
+  void neither_a_finished_migration_nor_a_deliberate_use_of_both_journals_is_objected_to(
       String settings) {
     assertThat(warnings(settings)).isEmpty();
   }

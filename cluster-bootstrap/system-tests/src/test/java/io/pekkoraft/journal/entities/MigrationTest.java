@@ -336,6 +336,7 @@ class MigrationTest {
           systems.start(
               "a",
               PATIENT
+                  + "pekko-raft.journal.enabled = on\n"
                   + source.asDefault()
                   + plugins("old")
                   + "pekko.persistence.snapshot-store.plugin = "
