@@ -72,7 +72,7 @@ class BadInputTest {
           pekko-raft.max-command-bytes = 8 MiB                 | pekko-raft.max-command-bytes allows messages of 8396800 bytes
           pekko-raft.max-append-entries = 1050000              | pekko-raft.max-append-bytes allows messages of
           pekko-raft.election-timeout = soon                   | pekko-raft.election-timeout
-          pekko-raft.lane.bind-host = "192.0.2.1"              | correct pekko-raft.lane.bind-host.
+          pekko-raft { lane.bind-host = "192.0.2.1", trust-network = on } | correct pekko-raft.lane.bind-host.
           pekko.remote.artery { transport = tls-tcp, ssl.config-ssl-engine.key-store = /no.p12 } | pekko.remote.artery.ssl cannot be used: /no.p12
           pekko-raft.node.learner = true                       | pekko-raft.node.learner is true, and pekko-raft.node.join is not
           pekko-raft.node.members = [a]                        | an entry must look like { id = a, host = 10.0.0.1, port = 2551 }

@@ -18,7 +18,6 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +53,7 @@ public record OwnAddress(String text) {
 
   /** Whether the process has real remoting. A simulated one has only an address. */
   static boolean hasSocket(ActorSystem<?> system) {
-    return ((ExtendedActorSystem) system.classicSystem()).provider()
-        instanceof RemoteActorRefProvider;
+    return OpenRemoting.listens((ExtendedActorSystem) system.classicSystem());
   }
 
   /**
