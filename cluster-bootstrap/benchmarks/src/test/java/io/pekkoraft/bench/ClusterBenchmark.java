@@ -1,5 +1,6 @@
 package io.pekkoraft.bench;
 
+import com.typesafe.config.ConfigUtil;
 import io.pekkoraft.cluster.ManyGroupsBenchmark;
 import io.pekkoraft.failover.compare.Ratio;
 import io.pekkoraft.failover.compare.Samples;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -175,7 +177,9 @@ public final class ClusterBenchmark {
         "other work");
     OUT.println("|---|---:|---:|---:|---:|---:|---:|---:|---:|");
     if (options.typedRounds() > 0) {
-      compareWithTyped();
+      compare(options.typedRounds(), "byte API", "typed API", TypedCounter.SETTINGS);
+    } else if (options.secretRounds() > 0) {
+      compare(options.secretRounds(), "plain group", "group with TLS", settingsWithSecret());
     } else {
       measureRows();
     }
@@ -277,28 +281,34 @@ public final class ClusterBenchmark {
   }
 
   /**
-   * Compares a group that uses the byte API with one that uses the typed API. The two take turns,
-   * because the speed of a machine changes from minute to minute.
+   * Compares two groups, of which the second has further settings. The two take turns, because the
+   * speed of a machine changes from minute to minute.
    */
-  private void compareWithTyped() throws Exception {
+  private void compare(int rounds, String firstName, String secondName, String settings)
+      throws Exception {
     Load row = load(options.outstandingWrites(), options.payloadBytes(), options.seconds());
-    double[] ofBytes = new double[options.typedRounds()];
-    double[] ofTyped = new double[options.typedRounds()];
-    try (Group bytes = open("bytes");
-        Group typed = open("typed", TypedCounter.SETTINGS)) {
-      warmUp(bytes);
-      warmUp(typed);
-      for (int round = 0; round < options.typedRounds(); round++) {
-        ofBytes[round] = measureWrites(bytes, row, "byte API, ").writesPerSecond();
-        ofTyped[round] = measureWrites(typed, row, "typed API, ").writesPerSecond();
+    double[] ofFirst = new double[rounds];
+    double[] ofSecond = new double[rounds];
+    try (Group first = open("first");
+        Group second = open("second", settings)) {
+      warmUp(first);
+      warmUp(second);
+      for (int round = 0; round < rounds; round++) {
+        ofFirst[round] = measureWrites(first, row, firstName + ", ").writesPerSecond();
+        ofSecond[round] = measureWrites(second, row, secondName + ", ").writesPerSecond();
       }
     }
-    long byteRate = Math.round(Turns.median(ofBytes));
-    long typedRate = Math.round(Turns.median(ofTyped));
+    long firstRate = Math.round(Turns.median(ofFirst));
+    long secondRate = Math.round(Turns.median(ofSecond));
     OUT.printf(
-        "%nThe typed API reaches %s of the byte API's writes: the medians are %,d and %,d a"
-            + " second.%n",
-        Ratio.of(typedRate, byteRate), typedRate, byteRate);
+        "%nThe %s reaches %s of the %s's writes: the medians are %,d and %,d a second.%n",
+        secondName, Ratio.of(secondRate, firstRate), firstName, secondRate, firstRate);
+  }
+
+  private String settingsWithSecret() throws IOException {
+    Path file = Files.writeString(directory("secret"), UUID.randomUUID().toString());
+    return "include classpath(\"pekko-raft-secret.conf\")\npekko-raft.secret.file = "
+        + ConfigUtil.quoteString(file.toString());
   }
 
   private LoadResult measureWrites(Group group, Load row, String prefix)

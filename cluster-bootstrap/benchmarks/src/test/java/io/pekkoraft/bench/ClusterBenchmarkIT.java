@@ -33,6 +33,13 @@ class ClusterBenchmarkIT {
   }
 
   @Test
+  void a_group_with_a_secret_is_compared_with_a_plain_one() {
+    assertThat(run("--secret", "1", "--seconds", "1", "--processes", "1"))
+        .contains("| plain group, 256 bytes", "| group with TLS, 256 bytes")
+        .containsPattern("The group with TLS reaches [0-9.]+ of");
+  }
+
+  @Test
   void the_journal_is_compared_with_postgresql() throws IOException {
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
     assertThat(

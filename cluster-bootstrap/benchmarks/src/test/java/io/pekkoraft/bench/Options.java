@@ -44,6 +44,7 @@ final class Options {
   private int writes;
   private Load.Kind kindOfWrites = Load.Kind.WRITES;
   private int typedRounds;
+  private int secretRounds;
   private double flushMillis;
   private double roundTripMillis;
   private Path directory = Path.of("target", "cluster-benchmark");
@@ -105,6 +106,7 @@ final class Options {
         kindOfWrites = Load.Kind.KEYED_WRITES;
       }
       case "--typed" -> typedRounds = number(name, value, 0, 1000);
+      case "--secret" -> secretRounds = number(name, value, 0, 1000);
       case "--groups" -> measure(Large.GROUPS, number(name, value, 2, 100_000));
       case "--idle-clients" -> measure(Large.IDLE_CLIENTS, number(name, value, 2, 100_000));
       case "--journal-ids" ->
@@ -244,6 +246,11 @@ final class Options {
    */
   int typedRounds() {
     return typedRounds;
+  }
+
+  /** The number of rounds that compare plain TCP with TLS; 0 if they are not compared. */
+  int secretRounds() {
+    return secretRounds;
   }
 
   int outstandingWrites() {
