@@ -1,21 +1,11 @@
 # Three servers of pekko-raft. docs/operations/kubernetes.md says how to use and to change this,
-# and how to create the Secrets raft-tls and raft-token.
+# and how to create the Secrets raft-secret and raft-token.
 apiVersion: v1
 kind: ConfigMap
 metadata: { name: raft, labels: { app: raft } }
-data: # read by the servers at their start, and by the command raft
+data: # read by the servers at their start
   raft.conf: |
     pekko-raft.backup.fetched-every = 1 hour # The schedule of the CronJob, for the alert RaftBackupOverdue.
-    pekko.remote.artery {
-      transport = tls-tcp
-      ssl.config-ssl-engine {
-        key-store = "/run/secrets/tls/node.p12"
-        key-store-password = ${KEY_STORE_PASSWORD}
-        key-password = ${KEY_STORE_PASSWORD}
-        trust-store = "/run/secrets/tls/authority.p12"
-        trust-store-password = ${TRUST_STORE_PASSWORD}
-      }
-    }
 ---
 apiVersion: v1
 kind: Service
@@ -46,7 +36,7 @@ spec:
   template:
     metadata:
       labels: { app: raft }
-      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "8080", prometheus.io/path: /metrics }
+      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "8080", prometheus.io/path: /metrics } # Prometheus needs the token
     spec:
       terminationGracePeriodSeconds: 60
       enableServiceLinks: false
@@ -65,7 +55,7 @@ spec:
           env:
             - { name: PEKKO_RAFT_NODE_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: PEKKO_RAFT_MEMBERS, value: "raft-0@raft-0.raft:2551/8080,raft-1@raft-1.raft:2551/8080,raft-2@raft-2.raft:2551/8080" }
-            - { name: PEKKO_RAFT_JOIN, value: "true" } # only raft init forms the group, so lost volumes never do
+            - { name: PEKKO_RAFT_JOIN, value: "true" } # lets a pod with an empty volume join after a restore, or when you add it to the list
             - { name: PEKKO_RAFT_DATA_DIR, value: /data/raft }
             - { name: PEKKO_RAFT_BIND_HOST, value: 0.0.0.0 }
             - { name: PEKKO_RAFT_HTTP_HOST, value: 0.0.0.0 }
@@ -73,8 +63,7 @@ spec:
             - { name: PEKKO_RAFT_HTTP_TOKEN_FILE, value: /run/secrets/raft/token }
             - { name: PEKKO_RAFT_HTTP_CHANGE_MEMBERS, value: "true" } # asked with the token
             - { name: PEKKO_RAFT_CONFIG, value: /etc/raft/raft.conf }
-            - { name: KEY_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: raft-tls, key: key-store-password } } }
-            - { name: TRUST_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: raft-tls, key: trust-store-password } } }
+            - { name: PEKKO_RAFT_SECRET, valueFrom: { secretKeyRef: { name: raft-secret, key: secret } } }
           ports: [{ name: members, containerPort: 2551 }, { name: http, containerPort: 8080 }]
           startupProbe: { httpGet: { path: /alive, port: http }, periodSeconds: 2, failureThreshold: 150 }
           livenessProbe: { httpGet: { path: /alive, port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
@@ -85,12 +74,10 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: token, mountPath: /run/secrets/raft, readOnly: true }
-            - { name: tls, mountPath: /run/secrets/tls, readOnly: true }
             - { name: config, mountPath: /etc/raft, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
         - { name: token, secret: { secretName: raft-token } }
-        - { name: tls, secret: { secretName: raft-tls } }
         - { name: config, configMap: { name: raft } }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
@@ -152,25 +139,20 @@ spec:
             - name: backup
               image: pekko-raft:latest # yours
               env:
-                - { name: KEY_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: raft-tls, key: key-store-password } } }
-                - { name: TRUST_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: raft-tls, key: trust-store-password } } }
+                - { name: PEKKO_RAFT_SECRET, valueFrom: { secretKeyRef: { name: raft-secret, key: secret } } }
               command:
                 - sh
                 - -c
                 - | # any member will do
                   for pod in raft-0 raft-1 raft-2; do
-                    raft backup /backups --keep 24 --member $pod.raft:2551 --config /etc/raft/raft.conf && exit
+                    raft backup /backups --keep 24 --member $pod.raft:2551 && exit
                   done
                   exit 1
               resources: { requests: { cpu: 250m, memory: 768Mi }, limits: { memory: 768Mi } }
               securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
               volumeMounts:
                 - { name: backups, mountPath: /backups }
-                - { name: tls, mountPath: /run/secrets/tls, readOnly: true }
-                - { name: config, mountPath: /etc/raft, readOnly: true }
                 - { name: tmp, mountPath: /tmp }
           volumes:
             - { name: backups, persistentVolumeClaim: { claimName: raft-backups } }
-            - { name: tls, secret: { secretName: raft-tls } }
-            - { name: config, configMap: { name: raft } }
             - { name: tmp, emptyDir: {} }

@@ -1,5 +1,5 @@
 # The carts, with src/main/resources/kubernetes.conf. docs/operations/kubernetes.md explains this file,
-# and how to create the Secret carts-tls.
+# and how to create the Secret carts-secret.
 # The pods become ready when you have formed the groups, once and by hand: kubectl exec -it carts-0 -- raft init
 apiVersion: v1
 kind: Service
@@ -56,8 +56,7 @@ spec:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
-            - { name: KEY_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: carts-tls, key: key-store-password } } }
-            - { name: TRUST_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: carts-tls, key: trust-store-password } } }
+            - { name: PEKKO_RAFT_SECRET, valueFrom: { secretKeyRef: { name: carts-secret, key: secret } } }
           ports: [{ name: remoting, containerPort: 2551 }, { name: management, containerPort: 7626 }, { name: http, containerPort: 8080 }]
           startupProbe: { httpGet: { path: /alive, port: management }, periodSeconds: 2, failureThreshold: 150 }
           livenessProbe: { httpGet: { path: /alive, port: management }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
@@ -65,10 +64,9 @@ spec:
           resources: { requests: { cpu: "1", memory: 2Gi }, limits: { memory: 2Gi } }
           lifecycle: { preStop: { exec: { command: [sleep, "5"] } } } # until the Service sends no more requests
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
-          volumeMounts: [{ name: data, mountPath: /data }, { name: tmp, mountPath: /tmp }, { name: tls, mountPath: /run/secrets/tls, readOnly: true }]
+          volumeMounts: [{ name: data, mountPath: /data }, { name: tmp, mountPath: /tmp }]
       volumes:
         - { name: tmp, emptyDir: {} } # RocksDB unpacks its native library there
-        - { name: tls, secret: { secretName: carts-tls } }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOncePod], resources: { requests: { storage: 10Gi } } }
@@ -127,8 +125,7 @@ spec:
             - name: backup
               image: carts:latest # yours
               env:
-                - { name: KEY_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: carts-tls, key: key-store-password } } }
-                - { name: TRUST_STORE_PASSWORD, valueFrom: { secretKeyRef: { name: carts-tls, key: trust-store-password } } }
+                - { name: PEKKO_RAFT_SECRET, valueFrom: { secretKeyRef: { name: carts-secret, key: secret } } }
               command:
                 - sh
                 - -c
@@ -139,8 +136,7 @@ spec:
                   exit 1
               resources: { requests: { cpu: 250m, memory: 768Mi }, limits: { memory: 768Mi } }
               securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
-              volumeMounts: [{ name: backups, mountPath: /backups }, { name: tmp, mountPath: /tmp }, { name: tls, mountPath: /run/secrets/tls, readOnly: true }]
+              volumeMounts: [{ name: backups, mountPath: /backups }, { name: tmp, mountPath: /tmp }]
           volumes:
             - { name: backups, persistentVolumeClaim: { claimName: carts-backups } }
             - { name: tmp, emptyDir: {} }
-            - { name: tls, secret: { secretName: carts-tls } }

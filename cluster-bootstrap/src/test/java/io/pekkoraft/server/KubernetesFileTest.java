@@ -47,7 +47,8 @@ class KubernetesFileTest {
   void a_node_recognizes_every_environment_variable_in_the_manifest() throws IOException {
     Map<String, String> variables = variables(FILES.resolve("kubernetes.yaml"), "raft-2");
     assertThat(variables.remove(Environment.FILE)).isEqualTo("/etc/raft/raft.conf");
-    variables.keySet().removeIf(name -> name.endsWith("_STORE_PASSWORD")); // read by that file
+    assertThat(variables.keySet()).allMatch(Environment::isKnown);
+    variables.remove("PEKKO_RAFT_SECRET"); // has no setting
     assertThat(variables).hasSizeGreaterThan(6);
     Config node = Environment.read(variables).getConfig("pekko-raft.node");
     assertThat(node.getList("members")).hasSize(3);
@@ -69,9 +70,6 @@ class KubernetesFileTest {
         .contains(
             "remoting, containerPort: " + pod.getInt("pekko.remote.artery.canonical.port"),
             "http, containerPort: " + pod.getInt("carts.http.port"),
-            "tls, mountPath: "
-                + Path.of(pod.getString("pekko.remote.artery.ssl.config-ssl-engine.key-store"))
-                    .getParent(),
             "data, mountPath: " + Path.of(pod.getString("pekko-raft.node.data-dir")).getParent());
   }
 
@@ -99,21 +97,14 @@ class KubernetesFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"carts", "raft"})
-  void a_manifest_lets_only_its_own_restricted_pods_use_remoting_and_only_with_tls(String name)
-      throws IOException {
-    Config artery = settings(name).getConfig("pekko.remote.artery");
-    assertThat(artery.getString("transport")).isEqualTo("tls-tcp");
-    assertThat(artery.getString("ssl.config-ssl-engine.key-store"))
-        .isEqualTo("/run/secrets/tls/node.p12");
-    assertThat(artery.getString("ssl.config-ssl-engine.trust-store"))
-        .isEqualTo("/run/secrets/tls/authority.p12");
+  void a_manifest_lets_only_its_own_restricted_pods_use_remoting_and_only_with_the_secret(
+      String name) throws IOException {
+    assertThat(object(name, "StatefulSet")).doesNotContain("TRUST_NETWORK", "AUTO_INIT");
     for (String kind : List.of("StatefulSet", "CronJob")) {
       assertThat(object(name, kind))
           .contains(
-              "{ name: tls, secret: { secretName: " + name + "-tls } }",
-              "{ name: tls, mountPath: /run/secrets/tls, readOnly: true }",
-              "{ name: " + name + "-tls, key: key-store-password }",
-              "{ name: " + name + "-tls, key: trust-store-password }",
+              "PEKKO_RAFT_SECRET, valueFrom: { secretKeyRef: { name: %s-secret, key: secret } }"
+                  .formatted(name),
               "runAsNonRoot: true",
               "seccompProfile: { type: RuntimeDefault }",
               "allowPrivilegeEscalation: false",

@@ -57,7 +57,7 @@ public final class Certificates {
   }
 
   /** Returns the settings of a process that presents one certificate and trusts the listed ones. */
-  String configuration(String name, String... trusted)
+  public String configuration(String name, String... trusted)
       throws IOException, GeneralSecurityException {
     KeyStore trust = KeyStore.getInstance("PKCS12");
     trust.load(null, null);

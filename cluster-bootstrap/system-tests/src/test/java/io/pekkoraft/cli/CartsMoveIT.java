@@ -48,7 +48,7 @@ class CartsMoveIT {
 
   @BeforeEach
   void createService() throws IOException {
-    pods = new CartsPods(directory, CartsSecret.Keys.OF_THE_MANUAL);
+    pods = new CartsPods(directory);
     client = pods.client();
   }
 

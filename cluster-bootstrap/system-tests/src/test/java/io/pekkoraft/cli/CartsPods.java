@@ -41,14 +41,13 @@ final class CartsPods implements AutoCloseable {
   private final List<String> settings = new ArrayList<>();
   private final Path volumes;
   private final CartsImage image;
-  private final CartsSecret secret;
+  private final Map<String, String> secret = CartsSecret.create();
   private final String manifest;
   private final HeadlessService service;
 
-  CartsPods(Path volumes, CartsSecret.Keys keys) throws IOException {
+  CartsPods(Path volumes) throws IOException {
     this.volumes = volumes;
     image = CartsImage.build(Files.createDirectory(volumes.resolve("app")));
-    secret = CartsSecret.createIn(Files.createDirectory(volumes.resolve("tls")), keys);
     manifest = Files.readString(CartsSample.file("kubernetes.yaml"));
     service = new HeadlessService("carts." + NAMESPACE + ".svc.cluster.local", addresses.values());
   }
@@ -102,7 +101,7 @@ final class CartsPods implements AutoCloseable {
             NAMESPACE,
             "status.podIP",
             address(pod));
-    Map<String, String> variables = new HashMap<>(CartsSecret.PASSWORDS);
+    Map<String, String> variables = new HashMap<>(secret);
     VARIABLE
         .matcher(manifest)
         .results()
@@ -111,7 +110,6 @@ final class CartsPods implements AutoCloseable {
         new ArrayList<>(List.of(command().group(1).replace("\"", "").split(", ", -1)));
     options.replaceAll(option -> option.replace("=/app/", "=" + image.app() + "/"));
     options.addAll(settings);
-    options.addAll(secret.javaOptions());
     options.addAll(service.javaOptions());
     options.addAll(
         List.of(
@@ -134,12 +132,6 @@ final class CartsPods implements AutoCloseable {
 
   private static String quoted(List<String> options) {
     return '"' + String.join("\" \"", options) + '"';
-  }
-
-  private Program withSecret(Program shell) {
-    return shell
-        .variables(CartsSecret.PASSWORDS)
-        .variable("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 " + quoted(secret.javaOptions()));
   }
 
   void startReady(List<Integer> pods) {
@@ -190,7 +182,8 @@ final class CartsPods implements AutoCloseable {
 
   /** Returns a program that runs a command as if in the pod, like {@code kubectl exec}. */
   Program exec(int pod, String command) {
-    return withSecret(CartsSample.typed(command))
+    return CartsSample.typed(command)
+        .variables(secret)
         .variable("POD_IP", address(pod))
         .variable("PORT", port);
   }
@@ -223,7 +216,8 @@ final class CartsPods implements AutoCloseable {
     addresses.forEach(
         (pod, address) ->
             getent.append("'hosts carts-%d.carts') echo \"%s  $2\" ;;\n".formatted(pod, address)));
-    withSecret(job(getent + "*) return 2 ;; esac; }\n" + inManifest("(?s)- \\|(.*?)resources:")))
+    job(getent + "*) return 2 ;; esac; }\n" + inManifest("(?s)- \\|(.*?)resources:"))
+        .variables(secret)
         .output();
   }
 

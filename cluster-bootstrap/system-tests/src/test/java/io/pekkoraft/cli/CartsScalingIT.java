@@ -52,7 +52,7 @@ class CartsScalingIT {
 
   @BeforeEach
   void createService() throws IOException {
-    pods = new CartsPods(directory, CartsSecret.Keys.QUICK);
+    pods = new CartsPods(directory);
     client = pods.client();
   }
 

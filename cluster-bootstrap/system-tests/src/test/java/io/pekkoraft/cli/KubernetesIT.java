@@ -139,16 +139,12 @@ class KubernetesIT {
   }
 
   @Test
-  void the_kubernetes_secret_from_the_manual_has_the_keys_that_the_pods_read() throws IOException {
-    CartsSecret.createIn(home, CartsSecret.Keys.OF_THE_MANUAL);
-    cluster
-        .shell(manual.command("kubectl create secret generic carts-tls"))
-        .variables(CartsSecret.PASSWORDS)
-        .output();
+  void the_kubernetes_secret_from_the_manual_has_the_key_that_the_pods_read() throws IOException {
+    cluster.type(manual.command(CartsSecret.COMMAND));
 
-    assertThat(cluster.type("kubectl describe secret carts-tls"))
-        .contains(Page.of(MANIFEST).find("name: carts-tls, key: (\\S+)"))
-        .contains(manual.page().find("/run/secrets/tls/([^\"]+)"));
+    assertThat(Page.of(MANIFEST).find("name: carts-secret, key: (\\S+)")).containsOnly("secret");
+    assertThat(cluster.type("kubectl describe secret carts-secret"))
+        .containsPattern("secret: +64 bytes");
   }
 
   @Test

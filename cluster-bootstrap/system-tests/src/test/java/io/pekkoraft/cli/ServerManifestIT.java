@@ -3,6 +3,8 @@ package io.pekkoraft.cli;
 import static io.pekkoraft.cli.ServerPods.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cluster.Certificates;
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows {@code docs/operations/kubernetes.md} with real servers that have the settings of their
- * manifest. It needs Linux and {@code openssl}.
+ * manifest. It needs Linux, {@code curl} and {@code openssl}.
  */
 @Tag("extended")
 @Tag("machine")
@@ -50,9 +52,11 @@ class ServerManifestIT {
     pods.exec(0, alias + " init").output();
     pods.awaitProbe(ALL, READY);
     assertHealthy();
-    assertThat(pods.get(0, pods.inManifest("prometheus.io/path: (\\S+)"))).startsWith("200");
-    assertThat(pods.exec(0, withoutTls() + " members").run().output())
-        .contains("no member of pekko-raft answers");
+    String metrics = pods.inManifest("prometheus.io/path: (\\S+)");
+    assertThat(pods.get(0, metrics)).startsWith("401");
+    assertThat(pods.getWithToken(0, metrics)).contains("pekko_raft_has_leader");
+    assertThat(withoutSecret(alias + " members").run().output())
+        .contains("needs the group's secret");
     pods.exec(0, PUT).output();
 
     pods.runBackupJob();
@@ -67,10 +71,15 @@ class ServerManifestIT {
   }
 
   @Test
-  void servers_without_tls_keep_their_data_when_they_change_to_the_manifest() {
-    ALL.forEach(pods::startWithoutTls);
+  void servers_with_key_stores_keep_their_data_when_they_change_to_the_secret(@TempDir Path tls)
+      throws Exception {
+    Certificates certificates = new Certificates(tls);
+    certificates.create("raft", "dns:raft");
+    Path file =
+        Files.writeString(tls.resolve("raft.conf"), certificates.configuration("raft", "raft"));
+    ALL.forEach(pod -> pods.startWithoutSecret(pod, file));
     pods.awaitProbe(ALL, "startupProbe");
-    pods.exec(0, withoutTls() + " init").output();
+    withoutSecret(alias + " --config " + file + " init").output();
     pods.awaitProbe(ALL, READY);
 
     // A pod that is replaced too early is not ready, so the disruption budget keeps the others.
@@ -86,8 +95,8 @@ class ServerManifestIT {
     assertHealthy();
   }
 
-  private String withoutTls() {
-    return alias.replaceFirst(" --config \\S+", "");
+  private Program withoutSecret(String command) {
+    return pods.exec(0, command).withoutVariables(List.of("PEKKO_RAFT_SECRET"));
   }
 
   /** The default timeout can be too short for TLS handshakes on a busy machine. */
@@ -97,6 +106,6 @@ class ServerManifestIT {
 
   private void assertAllHaveTheValue() {
     pods.awaitProbe(ALL, READY);
-    ALL.forEach(pod -> assertThat(pods.get(pod, "/kv/tea")).isEqualTo("200 green"));
+    ALL.forEach(pod -> assertThat(pods.getWithToken(pod, "/kv/tea")).isEqualTo("green"));
   }
 }

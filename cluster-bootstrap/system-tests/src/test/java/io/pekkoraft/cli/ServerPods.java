@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  */
 final class ServerPods implements AutoCloseable {
   static final List<Integer> ALL = List.of(0, 1, 2);
+  private static final String TOKEN = "a-token-for-this-test";
   private static final Pattern VARIABLE = Pattern.compile("name: (\\w+), value: \"?([^ }\"]+)");
 
   private final int port = FreePorts.take();
@@ -33,12 +34,12 @@ final class ServerPods implements AutoCloseable {
   private final ProcessSet<Integer, RunningProgram> running =
       new ProcessSet<>(RunningProgram::close);
   private final Page manifest = Page.of("docs/operations/kubernetes.yaml");
+  private final Map<String, String> secret = CartsSecret.create();
   private final Path root;
 
   ServerPods(Path root) throws IOException {
     this.root = root;
-    CartsSecret.createIn(directory("/run/secrets/tls"), CartsSecret.Keys.QUICK);
-    Files.writeString(directory("/run/secrets/raft").resolve("token"), "a-token-for-this-test");
+    Files.writeString(directory("/run/secrets/raft").resolve("token"), TOKEN);
     Files.writeString(
         directory("/etc/raft").resolve("raft.conf"),
         local(inManifest("(?s)raft.conf: \\|(.*?)---")));
@@ -76,7 +77,7 @@ final class ServerPods implements AutoCloseable {
   }
 
   private Map<String, String> variables(int pod) {
-    Map<String, String> variables = new HashMap<>(CartsSecret.PASSWORDS);
+    Map<String, String> variables = new HashMap<>(secret);
     variables.put(inManifest("name: (\\w+), .*fieldPath: metadata.name"), "raft-" + pod);
     VARIABLE
         .matcher(manifest.text())
@@ -95,9 +96,10 @@ final class ServerPods implements AutoCloseable {
     running.put(pod, server(pod).start());
   }
 
-  /** Starts a pod as the manifest of 0.5.0 did, which had no ConfigMap and so no TLS. */
-  void startWithoutTls(int pod) {
-    running.put(pod, server(pod).variable("PEKKO_RAFT_CONFIG", "").start());
+  /** Starts a pod that has no secret, and the given file in place of the ConfigMap. */
+  void startWithoutSecret(int pod, Path configuration) {
+    Program server = server(pod).withoutVariables(secret.keySet());
+    running.put(pod, server.variable("PEKKO_RAFT_CONFIG", configuration).start());
   }
 
   private Program server(int pod) {
@@ -109,8 +111,16 @@ final class ServerPods implements AutoCloseable {
     pods.forEach(pod -> running.get(pod).awaitEnd());
   }
 
+  /** Sends a request without the token. */
   String get(int pod, String path) {
     return http.get(pod, path);
+  }
+
+  /** Sends a request with the token, requires success, and returns the body. */
+  String getWithToken(int pod, String path) {
+    return Program.of("curl", "-fsS", "--noproxy", "*", "-H", "Authorization: Bearer " + TOKEN)
+        .with(address(pod) + ":" + httpPort + path)
+        .output();
   }
 
   /** Sends the request of a probe, such as {@code readinessProbe}. */
@@ -137,7 +147,7 @@ final class ServerPods implements AutoCloseable {
 
   /** Runs the script of the CronJob, and requires success. */
   void runBackupJob() {
-    shell(local(inManifest("(?s)- \\|(.*?)resources:"))).variables(CartsSecret.PASSWORDS).output();
+    shell(local(inManifest("(?s)- \\|(.*?)resources:"))).variables(secret).output();
   }
 
   private Program shell(String script) {
