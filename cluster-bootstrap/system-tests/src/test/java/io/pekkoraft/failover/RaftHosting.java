@@ -45,7 +45,7 @@ final class RaftHosting implements Hosting {
         include classpath("pekko-raft-application.conf")
         pekko.actor.provider = remote
         pekko.remote.artery.canonical { hostname = "%s", port = %d }
-        pekko-raft.node { id = %s, data-dir = "%s", members = [%s] }
+        pekko-raft.node { id = %s, data-dir = "%s", members = [%s], auto-init = on }
         """
             .formatted(
                 node.host(node.node()), node.port(node.node()), node.node(), node.data(), members));

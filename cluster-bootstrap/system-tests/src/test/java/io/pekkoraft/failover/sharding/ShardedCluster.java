@@ -191,6 +191,7 @@ final class ShardedCluster implements AutoCloseable {
         pekko.remote.artery.canonical { %s }
         pekko.cluster.seed-nodes = %s
         pekko-raft.downing.mailbox.mailbox-type = "io.pekkoraft.failover.sharding.TimedMailbox"
+        pekko-raft.node.auto-init = on
         pekko-raft.node.members = %s
         pekko-raft.node { %s }
         """

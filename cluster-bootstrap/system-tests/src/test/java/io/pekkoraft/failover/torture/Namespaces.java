@@ -23,7 +23,8 @@ import org.opentest4j.TestAbortedException;
  * changed. Clients use its client address, which is fixed and always reachable.
  *
  * <p>The network is private and its data is thrown away. So its processes need no secret, no token
- * and no {@code raft init}, unless a test calls {@link #setVariables}.
+ * and no {@code raft init}, unless a test calls {@link #setVariables}. Only the server reads the
+ * variable for the last of these, so an application sets {@code pekko-raft.node.auto-init}.
  */
 public final class Namespaces implements AutoCloseable {
   private static final String PREFIX = "pekkoraft-";

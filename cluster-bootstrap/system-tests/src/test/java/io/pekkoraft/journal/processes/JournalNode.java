@@ -39,6 +39,7 @@ final class JournalNode {
       pekko.log-dead-letters = off
       pekko.remote.artery.canonical.port = 2551
       pekko-raft {
+        node.auto-init = on
         request-timeout = 2 s
         retained-log-bytes = 128 KiB
         snapshots.kept-log-bytes = 1 MiB
