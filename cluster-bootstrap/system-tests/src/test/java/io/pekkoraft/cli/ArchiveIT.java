@@ -86,6 +86,7 @@ class ArchiveIT {
     assertThat(text).doesNotContain("10.0.0.");
     text =
         text.replace("  id = a\n", "  id = " + id + "\n")
+            .replace("/etc/pekko-raft/secret", "\"" + temp.resolve("secret") + "\"")
             .replace("/var/lib/pekko-raft", "\"" + temp.resolve("data of " + id) + "\"");
     text += "pekko-raft.node.join = true\n"; // so that it waits for init on loopback too
     return Files.writeString(temp.resolve("node " + id + ".conf"), text).toString();
@@ -114,19 +115,22 @@ class ArchiveIT {
   @Test
   void three_nodes_run_with_the_sample_configuration_and_report_their_version() throws Exception {
     List<Integer> ports = FreePorts.take(6);
+    Files.writeString(temp.resolve("secret"), run(raft(), "secret"));
     for (String id : List.of("a", "b", "c")) {
       nodes.add(program(raft(), "server", "--config", configuration(id, ports)).start());
     }
     for (RunningProgram node : nodes) {
       node.awaitOutput("HTTP at");
-      node.awaitOutput("raft init --member");
     }
-    assertThat(run(raft(), "init", "--yes", "--member", "127.0.0.1:" + ports.get(3)))
-        .contains("formed: kv");
     send(request(ports.get(0), "/kv/greeting").PUT(HttpRequest.BodyPublishers.ofString("hello")));
     assertThat(send(request(ports.get(1), "/kv/greeting"))).isEqualTo("hello");
     assertThat(run(raft(), "get", "greeting", "--node", "127.0.0.1:" + ports.get(2)))
         .isEqualTo("hello");
+    String member = "127.0.0.1:" + ports.get(3);
+    assertThat(program(raft(), "members", "--member", member).run().output())
+        .contains("needs the group's secret");
+    assertThat(run(raft(), "members", "--member", member, "--config", configuration("a", ports)))
+        .contains(" leads ");
 
     String version = ProductVersion.get();
     assertThat(nodes.get(0).output().lines().findFirst().orElseThrow()).contains(version);
