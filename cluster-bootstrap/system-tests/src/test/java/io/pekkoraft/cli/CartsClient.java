@@ -1,18 +1,20 @@
 package io.pekkoraft.cli;
 
+import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.Waiting;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.IntFunction;
 
 /**
  * An HTTP client for the nodes of {@code examples/carts}. Each request returns one string: the
  * status and the body, or the exception.
  */
-final class CartsClient {
+class CartsClient {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final IntFunction<String> hostAndPort;
@@ -23,6 +25,32 @@ final class CartsClient {
 
   CartsClient(IntFunction<String> hostAndPort) {
     this.hostAndPort = hostAndPort;
+  }
+
+  /**
+   * Returns a client that runs {@code curl} under a command prefix, such as that of a namespace.
+   */
+  static CartsClient under(List<String> prefix, IntFunction<String> hostAndPort) {
+    return new CartsClient(hostAndPort) {
+      @Override
+      String get(int node, String path) {
+        return curl(hostAndPort.apply(node) + path);
+      }
+
+      @Override
+      String put(int node, String path, int quantity) {
+        return curl("-X", "PUT", "-d", "quantity=" + quantity, hostAndPort.apply(node) + path);
+      }
+
+      private String curl(String... arguments) {
+        return Program.of("curl", "-sS", "--noproxy", "*", "-m", 30, "-w", "\n%{http_code}")
+            .with(List.of(arguments))
+            .under(prefix)
+            .run()
+            .output()
+            .replaceFirst("(?s)(.*)\n(\\d+)\\s*", "$2 $1");
+      }
+    };
   }
 
   String get(int node, String path) {

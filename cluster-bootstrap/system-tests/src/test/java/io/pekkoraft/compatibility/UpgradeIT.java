@@ -7,6 +7,8 @@ import io.pekkoraft.cluster.Release;
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.failover.torture.Namespaces;
+import io.pekkoraft.linearizability.Clients;
 import io.pekkoraft.linearizability.MemberProcesses;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testing.Program;
@@ -18,17 +20,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +52,11 @@ class UpgradeIT {
    * enough to trigger log compaction.
    */
   private static final int ROUNDS = 10;
+
+  /** The number of HTTP clients, and of their operations between two upgrade steps. */
+  private static final int CLIENTS = 4;
+
+  private static final int OPERATIONS = 100;
 
   private static final String PRESENT = Program.CLASS_PATH;
 
@@ -68,6 +79,9 @@ class UpgradeIT {
 
   private Class<?> application = UpgradedApplication.class;
 
+  /** The hosts of the processes, or null if they all use the loopback address. */
+  private @Nullable Namespaces network;
+
   private record Running(ChildProcess process, List<Report> reports) {
     List<Report> said(String kind) {
       return reports.stream().filter(report -> report.kind().equals(kind)).toList();
@@ -87,8 +101,11 @@ class UpgradeIT {
   }
 
   @AfterEach
-  void endAll() {
+  void endAll() throws IOException {
     running.values().forEach(one -> one.process().end());
+    if (network != null) {
+      network.close();
+    }
   }
 
   @Test
@@ -152,6 +169,92 @@ class UpgradeIT {
       restart(id, PRESENT);
     }
     checkCarts();
+  }
+
+  /**
+   * Returns the environments of the rolling restarts in docs/operations/secure.md. Three of them
+   * turn the secret on, and two more replace it.
+   */
+  private static List<Map<String, String>> stepsOfTheSecret() {
+    String secret = "PEKKO_RAFT_SECRET";
+    String plainText = "PEKKO_RAFT_PLAIN_TEXT";
+    String trust = "PEKKO_RAFT_TRUST_NETWORK";
+    String first = "1".repeat(64);
+    String second = "2".repeat(64);
+    return List.of(
+        Map.of(secret, first, plainText, "send", trust, "on"),
+        Map.of(secret, first, plainText, "accept", trust, "on"),
+        Map.of(secret, first),
+        Map.of(secret, first + "," + second),
+        Map.of(secret, second));
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(value = 20, unit = TimeUnit.MINUTES) // Has fifteen restarts.
+  void a_cluster_on_three_hosts_turns_the_secret_on_and_replaces_it_without_losing_an_event()
+      throws Exception {
+    Namespaces hosts = Namespaces.createForTest(MEMBERS);
+    network = hosts;
+    application = ShardedApplication.class;
+    hosts.setVariables(Map.of());
+    for (String id : MEMBERS) {
+      start(id, classPath(Release.V0_6_0));
+    }
+    awaitRounds();
+    for (Map<String, String> step : stepsOfTheSecret()) {
+      hosts.setVariables(step);
+      for (String id : List.of("c", "a", "b")) {
+        restart(id, PRESENT);
+      }
+    }
+    checkCarts();
+  }
+
+  /**
+   * The release runs without TLS and without a token. Its clients get the token first, and the
+   * servers get it with the upgrade. The clients check that their results are linearizable.
+   */
+  @Test
+  @Tag("extended")
+  @Timeout(value = 20, unit = TimeUnit.MINUTES) // Has fifteen restarts.
+  void servers_on_three_hosts_turn_the_secret_on_and_replace_it_without_losing_a_write()
+      throws Exception {
+    Namespaces hosts = Namespaces.createForTest(MEMBERS);
+    network = hosts;
+    Path file = Files.writeString(directory.resolve("token"), "a-token-for-this-test");
+    Map<String, String> token = Map.of("PEKKO_RAFT_HTTP_TOKEN_FILE", file.toString());
+    try (MemberProcesses servers = new MemberProcesses(MEMBERS, directory, hosts)) {
+      hosts.setVariables(Map.of());
+      for (int node = 0; node < MEMBERS.size(); node++) {
+        servers.start(node, List.of("-cp", classPath(Release.V0_6_0)));
+      }
+      hosts.setVariables(token);
+      try (Clients clients = new Clients(servers, 1, CLIENTS, 0, directory)) {
+        awaitOperations(clients);
+        for (Map<String, String> step : stepsOfTheSecret()) {
+          Map<String, String> variables = new HashMap<>(token);
+          variables.putAll(step);
+          hosts.setVariables(variables);
+          for (int node = 0; node < MEMBERS.size(); node++) {
+            servers.stop(node);
+            clients.awaitProgress(clients.acknowledged() + OPERATIONS);
+            clients.ask("restarts " + node, "noted");
+            servers.start(node);
+            awaitOperations(clients);
+          }
+        }
+        Report verdict = clients.verdict();
+        assertThat(verdict.number(0)).as("violations%s", clients.outputTail()).isZero();
+        assertThat(verdict.number(4)).as("inconclusive linearizability checks").isZero();
+      }
+    }
+    checkThatAllMessagesWereUnderstood(MEMBERS);
+  }
+
+  private static void awaitOperations(Clients clients) {
+    clients.awaitReady(MEMBERS.size());
+    clients.awaitProgress(clients.acknowledged() + OPERATIONS);
   }
 
   /** Checks that the carts hold the confirmed items, and no others. */
@@ -257,7 +360,7 @@ class UpgradeIT {
     List<Report> reports = new ArrayList<>();
     ChildProcess process =
         ChildProcess.start(
-            List.of(),
+            network == null ? List.of() : Objects.requireNonNull(network.around().get(id)),
             Stream.concat(MemberProcesses.SHORT_LIVED.stream(), Stream.of("-cp", classPath))
                 .toList(),
             application,
@@ -286,17 +389,19 @@ class UpgradeIT {
     boolean isMember = MEMBERS.contains(id);
     String members =
         MEMBERS.stream()
-            .map(one -> "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, port(one)))
+            .map(
+                one -> "{ id = %s, host = \"%s\", port = %d }".formatted(one, host(one), port(one)))
             .collect(Collectors.joining(", "));
     return """
     include classpath("pekko-raft-application.conf")
     pekko.actor.provider = remote
-    pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
+    pekko.remote.artery.canonical { hostname = "%s", port = %d }
     pekko-raft.node { id = "%s", data-dir = "%s", members = [ %s ] }
     pekko-raft.retained-log-bytes = 8 KiB
     pekko-raft.persistence.journal.segment-size = 1 MiB
     """
-        .formatted(port(id), isMember ? id : "", isMember ? directory.resolve(id) : "", members);
+        .formatted(
+            host(id), port(id), isMember ? id : "", isMember ? directory.resolve(id) : "", members);
   }
 
   /** The first node forms the Cluster, and every other one joins the running nodes. */
@@ -308,6 +413,7 @@ class UpgradeIT {
     return Shop.SETTINGS
         + """
         include classpath("pekko-raft-cluster.conf")
+        include classpath("pekko-raft-secret.conf")
         pekko.actor.provider = cluster
         pekko.cluster.seed-nodes = [ %s ]
         pekko.cluster.sharding.number-of-shards = 6
@@ -316,7 +422,11 @@ class UpgradeIT {
   }
 
   private String address(String id) {
-    return "pekko://shop@127.0.0.1:" + port(id);
+    return "pekko://shop@" + host(id) + ":" + port(id);
+  }
+
+  private String host(String id) {
+    return network == null ? "127.0.0.1" : network.host(id);
   }
 
   private int port(String id) {

@@ -1,10 +1,10 @@
 package io.pekkoraft.linearizability;
 
+import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.testkit.linearizability.KeyValueReply;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -12,7 +12,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,9 @@ final class KeyValueHttp {
           .version(HttpClient.Version.HTTP_1_1)
           .connectTimeout(Duration.ofSeconds(1))
           .build();
+
+  /** These build the requests, with the token that this process's environment names, if any. */
+  private static final Map<String, NodeClient> NODES = new ConcurrentHashMap<>();
 
   private KeyValueHttp() {}
 
@@ -136,6 +141,6 @@ final class KeyValueHttp {
   }
 
   private static HttpRequest.Builder http(String address, String path, Duration timeout) {
-    return HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(timeout);
+    return NODES.computeIfAbsent(address, NodeClient::new).request(path).timeout(timeout);
   }
 }
