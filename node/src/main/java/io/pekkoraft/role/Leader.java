@@ -88,7 +88,8 @@ public final class Leader extends Role {
 
   /**
    * Appends a no-op entry at once, because entries of earlier terms can be committed only together
-   * with an entry of the current term (Raft 5.4.2).
+   * with an entry of the current term (Raft 5.4.2). In an empty log, the entry that names the epoch
+   * takes its place.
    */
   @Override
   Role enter() {
@@ -101,8 +102,10 @@ public final class Leader extends Role {
     subsystems.duplicates.leads(true);
     subsystems.applying.beforeRollback(leadership::suspendForRollback);
     node.observer().leaderKnown(node.self(), state().term());
-    appendOwn(LogEntry.Kind.NO_OP, EMPTY_PAYLOAD);
     byte[] epoch = parts.epoch.openingEntry();
+    if (epoch == null || log.lastIndex() > 0) {
+      appendOwn(LogEntry.Kind.NO_OP, EMPTY_PAYLOAD);
+    }
     if (epoch != null) {
       appendOwn(LogEntry.Kind.SESSION, epoch);
     }

@@ -229,6 +229,22 @@ class EpochTest {
   }
 
   @Test
+  void effects_have_new_ids_although_a_member_was_down_at_the_first_effect_of_each_formation() {
+    for (int formation = 1; formation <= 2; formation++) {
+      String leader = tallies.leader();
+      String down = leader.equals("a") ? "b" : "a";
+      tallies.cluster.crash(down);
+      tallies.cluster.elapse(Duration.ofSeconds(5));
+      tallies.in(leader, () -> tallies.member(leader).propose(bytes("mail"), PATIENCE));
+      tallies.cluster.elapse(Duration.ofSeconds(1));
+      tallies.cluster.start(down);
+      tallies.formAgain();
+    }
+
+    assertThat(tallies.effects).hasSize(2).doesNotHaveDuplicates();
+  }
+
+  @Test
   void a_client_opens_another_session_when_its_own_has_expired() {
     DistantGroup client = tallies.client();
     assertThat(count(add(client))).isEqualTo(1);

@@ -17,12 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes an entry with the group's epoch to the log, once the replicated state needs the epoch and
- * all members support such an entry. The state needs the epoch to build the ids of effects. It also
- * needs the epoch once the session table has refused a request (see {@code
- * ProtocolState.needsEpoch}). Older releases cannot read the entry, so writing it rules out a
- * downgrade. The entry is therefore written as late as possible, except in a restored or recovered
- * group (see {@link #openingEntry}). An instance lasts for one term.
+ * Writes an entry with the group's epoch to the log. The replicated state needs the epoch to build
+ * the ids of effects, and once the session table has refused a request (see {@code
+ * ProtocolState.needsEpoch}). The first leader of an epoch writes the entry before any command (see
+ * {@link #openingEntry}). A log that lacks it gets it when the state needs it, and all members
+ * support it. An instance lasts for one term.
  */
 public final class EpochRecorder {
 
@@ -33,8 +32,8 @@ public final class EpochRecorder {
   private final long electedNanos;
 
   /**
-   * Whether this is the first leader since a restore or recovery. In that case, the last entry at
-   * the start of this term is the one that the restore or recovery wrote.
+   * Whether the log has no entry of a leader of this epoch. It is then empty, or ends with the
+   * entry that a restore or recovery wrote.
    */
   private final boolean opensEpoch;
 
@@ -57,21 +56,22 @@ public final class EpochRecorder {
     this.electedNanos = node.monotonicNanos();
     this.fromIndex = node.state().log().lastIndex() + 1;
     long lastTerm = node.state().log().last().term();
-    this.opensEpoch = lastTerm > 0 && lastTerm % GroupIdentity.TERMS == 0;
+    this.opensEpoch = lastTerm % GroupIdentity.TERMS == 0;
   }
 
   /**
    * Returns the payload of the epoch entry that opens this term, or null if no such entry is due.
-   * The first leader of a restored or recovered group writes this entry before any command. Log
-   * indexes repeat in such a group, so the id of every effect must include the epoch. A later
-   * leader could not add the epoch to an id, because the effect may already have run. The library's
-   * own groups need no such entry, because they have no effects.
+   * Log indexes repeat in a group that was restored, recovered or formed again, so the id of every
+   * effect must include the epoch. A later leader could not add the epoch to an id, because the
+   * effect may already have run. The library's own groups need no such entry, because they have no
+   * effects.
    */
   public byte @Nullable [] openingEntry() {
     boolean isDue =
         opensEpoch
             && node.settings().policy() == GroupPolicy.APPLICATION
-            && appliers().allMatch(this::understands);
+            && node.understands(Feature.EPOCHS)
+            && appliers().noneMatch(member -> node.isKnownToLack(member.id(), Feature.EPOCHS));
     return isDue
         ? SessionEntry.toPayload(
             new SessionRequest.NameEpoch(fromIndex, epoch()).toBytes(), SessionEntry.UNKNOWN)

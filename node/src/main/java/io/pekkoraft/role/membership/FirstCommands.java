@@ -56,19 +56,21 @@ public final class FirstCommands {
     }
     for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
       LogEntry entry = log.entry(index);
-      if (entry.kind().mayHoldCommand() && !raisesVersion(entry)) {
+      if (entry.kind().mayHoldCommand() && !preparesGroup(entry)) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean raisesVersion(LogEntry entry) {
+  private static boolean preparesGroup(LogEntry entry) {
+    if (entry.kind() != LogEntry.Kind.SESSION || entry.isUnloaded()) {
+      return false;
+    }
     try {
-      return entry.kind() == LogEntry.Kind.SESSION
-          && !entry.isUnloaded()
-          && SessionEntry.ofPayload(entry.payload()).request()
-              instanceof SessionRequest.RaiseVersion;
+      SessionRequest request = SessionEntry.ofPayload(entry.payload()).request();
+      return request instanceof SessionRequest.RaiseVersion
+          || request instanceof SessionRequest.NameEpoch;
     } catch (MalformedBytesException ofNewerRelease) {
       return false;
     }

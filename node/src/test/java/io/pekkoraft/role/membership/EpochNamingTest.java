@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests when a leader writes the epoch to the log, and when effects wait for that entry. The id of
- * an effect is derived from the epoch.
+ * an effect is derived from the epoch. Most tests report a state that lacks the epoch, as in a
+ * group that an earlier release has formed.
  */
 class EpochNamingTest {
 
@@ -58,9 +59,17 @@ class EpochNamingTest {
 
   private List<SessionRequest> appended() {
     return leader.log().stream()
+        .skip(1) // the entry that opens the log
         .filter(entry -> entry.kind() == LogEntry.Kind.SESSION)
         .map(entry -> SessionEntry.ofPayload(entry.payload()).request())
         .toList();
+  }
+
+  @Test
+  void the_first_entry_of_a_log_names_the_epoch() {
+    assertThat(leader.log())
+        .extracting(entry -> SessionEntry.ofPayload(entry.payload()).request())
+        .containsExactly(new SessionRequest.NameEpoch(1, GROUP.incarnation()));
   }
 
   @Test

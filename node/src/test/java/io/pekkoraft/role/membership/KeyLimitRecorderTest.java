@@ -48,6 +48,7 @@ class KeyLimitRecorderTest {
     leader.deliver(new NodeCommand.Applied(1));
     leader.beat(2);
     return leader.log().stream()
+        .skip(1) // the entry that opens the log
         .filter(entry -> entry.kind() == LogEntry.Kind.SESSION)
         .map(entry -> SessionEntry.ofPayload(entry.payload()).request())
         .toList();

@@ -74,6 +74,7 @@ public final class WrittenLogs {
   private static boolean isOf(LogEntry entry, byte @Nullable [] command) {
     return command == null
         ? entry.kind() == LogEntry.Kind.NO_OP
+            || (entry.index() == 1 && entry.kind() == LogEntry.Kind.SESSION) // names the epoch
         : entry.kind() == LogEntry.Kind.COMMAND
             && Arrays.equals(
                 entry.payload(), Long.BYTES, entry.payload().length, command, 0, command.length);
