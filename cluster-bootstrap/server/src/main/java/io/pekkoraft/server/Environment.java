@@ -40,6 +40,7 @@ final class Environment {
           Map.entry("PEKKO_RAFT_HTTP_PORT", "http.port"),
           Map.entry("PEKKO_RAFT_HTTP_CHANGE_MEMBERS", "http.change-members"),
           Map.entry("PEKKO_RAFT_HTTP_TOKEN_FILE", "http.token-file"),
+          Map.entry("PEKKO_RAFT_HTTP_PROTECT_READS", "http.protect-reads"),
           Map.entry("PEKKO_RAFT_HTTP_CERTIFICATE", "http.tls.certificate"),
           Map.entry("PEKKO_RAFT_HTTP_KEY", "http.tls.key"),
           Map.entry("PEKKO_RAFT_HTTP_CLIENT_AUTHORITIES", "http.tls.client-authorities"));

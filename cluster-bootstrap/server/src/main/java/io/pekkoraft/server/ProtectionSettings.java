@@ -38,12 +38,14 @@ final class ProtectionSettings {
   static HttpProtection read(Config all, String ownHost) {
     Config http = all.getConfig(HTTP);
     try {
-      return HttpProtection.of(
-              file(http, TOKEN_FILE),
-              file(http, CERTIFICATE),
-              file(http, KEY),
-              file(http, AUTHORITIES))
-          .withKnownNames(hosts(http, ownHost), http.getStringList("allowed-origins"));
+      HttpProtection protection =
+          HttpProtection.of(
+                  file(http, TOKEN_FILE),
+                  file(http, CERTIFICATE),
+                  file(http, KEY),
+                  file(http, AUTHORITIES))
+              .withKnownNames(hosts(http, ownHost), http.getStringList("allowed-origins"));
+      return http.getBoolean("protect-reads") ? protection : protection.withOpenReads();
     } catch (IllegalArgumentException unfit) {
       throw OperatorException.configuration(HTTP + ": " + unfit.getMessage() + ".");
     }

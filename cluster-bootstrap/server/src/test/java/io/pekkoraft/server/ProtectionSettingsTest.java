@@ -45,6 +45,8 @@ class ProtectionSettingsTest {
   void the_log_message_describes_the_access_rules() throws IOException {
     assertThat(load("", Map.of())).startsWith("reads and writes are open");
     assertThat(load(TOKEN, Map.of())).startsWith("reads, writes and administration need the token");
+    assertThat(load(TOKEN, Map.of("PEKKO_RAFT_HTTP_PROTECT_READS", "false")))
+        .startsWith("reads are open; writes and administration need the token");
   }
 
   /** Checks the address of a configuration, without listening at it. */

@@ -111,6 +111,16 @@ class AccessTest {
     }
   }
 
+  @Test
+  void opened_reads_need_one_of_the_node_s_own_names_and_open_nothing_else(@TempDir Path directory)
+      throws IOException {
+    HttpProtection protection = withToken(directory).withOpenReads();
+    assertStatus(protection, "-H 'Host: localhost'", READS, 200);
+    assertStatus(protection, "-H 'Host: other.example'", READS, 401);
+    assertStatus(protection, "-H 'Host: localhost'", WRITES, 401);
+    assertStatus(protection, "-H 'Host: localhost'", ADMINISTRATION, 401);
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Authenticates and authorizes HTTP requests.
  *
  * <p>The node can be configured to require credentials: a token, or a client certificate from a
- * trusted authority. Every request then needs them, except the health probes.
+ * trusted authority. Every request then needs them, except the health probes, and reads if the
+ * operator has opened those.
  *
  * <p>If no credentials are configured, any client except another site's web page may read and
  * write: see {@link RequestOrigin}. Administration then needs the {@link AdminToken}. The sender's
@@ -40,18 +41,21 @@ public final class HttpProtection {
   private final boolean asksClients;
   private final @Nullable AdminToken adminToken;
   private final RequestOrigin sender;
+  private final boolean opensReads;
 
   private HttpProtection(
       @Nullable Supplier<String> token,
       @Nullable Supplier<PemFiles.Tls> tls,
       boolean asksClients,
       @Nullable AdminToken adminToken,
-      RequestOrigin sender) {
+      RequestOrigin sender,
+      boolean opensReads) {
     this.token = token;
     this.tls = tls;
     this.asksClients = asksClients;
     this.adminToken = adminToken;
     this.sender = sender;
+    this.opensReads = opensReads;
   }
 
   /**
@@ -90,12 +94,18 @@ public final class HttpProtection {
             : PemFiles.tls(certificate, key, clientAuthorities),
         clientAuthorities != null,
         null,
-        RequestOrigin.of(List.of(), List.of()));
+        RequestOrigin.of(List.of(), List.of()),
+        false);
   }
 
   /** Returns a copy that also accepts this token, for a node without configured credentials. */
   public HttpProtection withAdminToken(AdminToken own) {
-    return new HttpProtection(token, tls, asksClients, own, sender);
+    return new HttpProtection(token, tls, asksClients, own, sender, opensReads);
+  }
+
+  /** Returns a copy that answers reads as a node without credentials does. */
+  public HttpProtection withOpenReads() {
+    return new HttpProtection(token, tls, asksClients, adminToken, sender, true);
   }
 
   /**
@@ -107,10 +117,15 @@ public final class HttpProtection {
    */
   public HttpProtection withKnownNames(List<String> ownHosts, List<String> allowedOrigins) {
     return new HttpProtection(
-        token, tls, asksClients, adminToken, RequestOrigin.of(ownHosts, allowedOrigins));
+        token,
+        tls,
+        asksClients,
+        adminToken,
+        RequestOrigin.of(ownHosts, allowedOrigins),
+        opensReads);
   }
 
-  /** Returns whether reads and writes need a token or a client certificate. */
+  /** Returns whether a token or a client certificate is configured. */
   public boolean hasCredentials() {
     return token != null || asksClients;
   }
@@ -121,7 +136,8 @@ public final class HttpProtection {
       return "reads and writes are open to every program that reaches the port; administration "
           + (adminToken == null ? "is off" : "needs the token in " + adminToken.file());
     }
-    return "reads, writes and administration need "
+    return (opensReads ? "reads are open; " : "reads, ")
+        + "writes and administration need "
         + credentials()
         + (tls == null ? ", which is sent unencrypted" : "");
   }
@@ -199,6 +215,9 @@ public final class HttpProtection {
     }
     if (!hasCredentials()) {
       return refusalWithoutCredentials(request, access);
+    }
+    if (opensReads && access == Access.READ && sender.hasOwnHost(request)) {
+      return Optional.empty();
     }
     // Browsers send certificates and passwords automatically, even for cross-origin requests.
     if (sender.isForeignPage(request)) {
