@@ -34,19 +34,19 @@ final class OlderCopyOperation implements Operation {
     Node absent = others.get(1 - others.indexOf(restored));
     Disk disk = restored.machine.disk();
 
-    // An image cannot be noticed, so the absent member has to outlive it for a while.
-    boolean isImage = run.chance(0.5);
-    run.story.tell((isImage ? "the volume" : "each file") + " of " + restored + " is copied");
+    run.story.tell("the disk of " + restored + " is copied");
     Disk.Copy copy = disk.copy();
-    if (isImage) {
-      run.elapse(RENEWAL_MILLIS);
-    }
+    boolean isImage = run.chance(0.7) && letsPeersRecognizeImage(run, restored);
     run.story.tell(absent + " is switched off");
     deployment.kill(absent);
     absent.isAway = true;
     run.service.await();
 
-    run.story.tell(holder + " is switched off, and " + restored + " starts on the copy");
+    run.story.tell(
+        holder
+            + " is switched off, and "
+            + restored
+            + (isImage ? " starts on the image" : " starts on the copied files"));
     deployment.kill(holder);
     deployment.kill(restored);
     if (isImage) {
@@ -62,5 +62,23 @@ final class OlderCopyOperation implements Operation {
     run.story.tell(holder + " is switched on");
     deployment.start(holder);
     run.service.await();
+  }
+
+  /**
+   * Waits until the peers could recognize an image that was made just now. Returns false if a group
+   * is idle, because nobody can then know of the writes that it gets later.
+   */
+  private static boolean letsPeersRecognizeImage(Run run, Node node) {
+    AppProcess process = node.process();
+    List<Group> groups = run.mix.groupsAndPartitions().stream().filter(process::hosts).toList();
+    List<Long> before = groups.stream().map(group -> process.status(group).lastIndex()).toList();
+    run.elapse(2_000);
+    for (int i = 0; i < groups.size(); i++) {
+      if (process.status(groups.get(i)).lastIndex() == before.get(i)) {
+        return false;
+      }
+    }
+    run.elapse(RENEWAL_MILLIS);
+    return !run.mix.has(Mix.Feature.SLEEP);
   }
 }
