@@ -3,7 +3,9 @@ package io.pekkoraft.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.pekkoraft.transport.tls.OpenRemoting;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.pekkoraft.testing.Waiting;
@@ -236,6 +238,19 @@ class SecretTest {
               () -> systems.start("a", INCLUDE + "pekko.remote.artery.bind.hostname = 0.0.0.0"))
           .rootCause()
           .hasMessageContaining("it has no secret");
+      assertThat(log).anyMatch(line -> line.contains("it has no secret"));
+    }
+  }
+
+  @Test
+  void with_the_include_but_no_secret_the_log_says_that_there_is_no_tls() {
+    Logger guard = (Logger) LoggerFactory.getLogger(OpenRemoting.class);
+    guard.setLevel(Level.INFO);
+    try (Systems systems = new Systems(temp, "a")) {
+      PekkoRaft.get(systems.start("a", INCLUDE));
+      assertThat(log).anyMatch(line -> line.contains("remoting runs in plain text"));
+    } finally {
+      guard.setLevel(null);
     }
   }
 }

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.server.http.security.HttpProtection;
+import io.pekkoraft.transport.tls.OpenRemoting;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,7 +71,7 @@ final class ProtectionSettings {
    */
   static void refuseOpen(ServerConfiguration configuration) {
     ServerConfiguration.Http http = configuration.http();
-    if (http.protection().hasCredentials() || configuration.all().getBoolean(TRUST_NETWORK)) {
+    if (http.protection().hasCredentials() || OpenRemoting.trustsNetwork(configuration.all())) {
       return;
     }
     InetSocketAddress address = http.address();

@@ -6,6 +6,7 @@ import io.pekkoraft.failover.torture.Namespaces;
 import io.pekkoraft.linearizability.MemberProcesses;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.Waiting;
+import io.pekkoraft.transport.tls.GroupSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class SafeDefaultsIT {
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final List<Integer> ALL = List.of(0, 1, 2);
   private static final String VARIABLE = "PEKKO_RAFT_SECRET";
-  private static final String SECRET = "1".repeat(64);
+  private static final String SECRET = GroupSecret.random();
   private static final String TOKEN = "a-token-for-this-test";
 
   private final Namespaces network = Namespaces.createForTest(List.of("a", "b", "c", "other"));
@@ -61,7 +62,7 @@ class SafeDefaultsIT {
 
     network.setVariables(Map.of());
     assertRefused(raft("other", "backup", backup), "needs the group's secret");
-    network.setVariables(Map.of(VARIABLE, "2".repeat(64)));
+    network.setVariables(Map.of(VARIABLE, GroupSecret.random()));
     assertRefused(raft("other", "backup", backup), "has another secret");
     assertThat(backup).isEmptyDirectory();
     for (String path : List.of("/backup", "/kv/tea")) {

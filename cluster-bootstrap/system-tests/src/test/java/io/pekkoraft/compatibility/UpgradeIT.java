@@ -12,6 +12,7 @@ import io.pekkoraft.linearizability.Clients;
 import io.pekkoraft.linearizability.MemberProcesses;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testing.Program;
+import io.pekkoraft.transport.tls.GroupSecret;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -179,8 +180,8 @@ class UpgradeIT {
     String secret = "PEKKO_RAFT_SECRET";
     String plainText = "PEKKO_RAFT_PLAIN_TEXT";
     String trust = "PEKKO_RAFT_TRUST_NETWORK";
-    String first = "1".repeat(64);
-    String second = "2".repeat(64);
+    String first = GroupSecret.random();
+    String second = GroupSecret.random();
     return List.of(
         Map.of(secret, first, plainText, "send", trust, "on"),
         Map.of(secret, first, plainText, "accept", trust, "on"),

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -36,8 +35,11 @@ public final class GroupSecret {
   public static final String FILE_VARIABLE = "PEKKO_RAFT_SECRET_FILE";
   private static final String FILE = "pekko-raft.secret.file";
 
-  /** Has room for hex and Base64, but not for a placeholder such as <code>${SECRET}</code>. */
-  private static final Pattern VALID = Pattern.compile("[A-Za-z0-9+/=_-]{32,}");
+  /** Only hex digits, so that no placeholder, phrase or name of a file passes for a secret. */
+  private static final Pattern DIGITS = Pattern.compile("\\p{XDigit}{32,}");
+
+  /** A random secret has fewer different digits in one of 10^12 cases, but a filler has. */
+  private static final int MIN_DIFFERENT_DIGITS = 6;
 
   /** Editors add byte order marks, and Docker leaves the quotes of an environment file in place. */
   private static final Pattern SEPARATORS = Pattern.compile("[\\s,\"'\\x{FEFF}]+");
@@ -75,15 +77,11 @@ public final class GroupSecret {
   static @Nullable GroupSecret read(Config config, Map<String, String> environment) {
     String text = environment.get(VARIABLE);
     boolean hasFileVariable = !fileVariable(environment).isEmpty();
-    if (text != null && hasFileVariable) {
+    if (text != null && hasFileVariable && !unquoted(text).isEmpty()) {
       throw new IllegalStateException(
           VARIABLE + " and " + FILE_VARIABLE + " are both set. Set only one of them");
     }
-    if (text != null) {
-      if (new File(unquoted(text)).isAbsolute() && new File(unquoted(text)).exists()) {
-        throw new IllegalStateException(
-            VARIABLE + " has the name of a file. Set " + FILE_VARIABLE + " instead");
-      }
+    if (text != null && !hasFileVariable) {
       return parse(text, VARIABLE);
     }
     String file = file(config, environment);
@@ -105,7 +103,8 @@ public final class GroupSecret {
     return unquoted(environment.getOrDefault(FILE_VARIABLE, ""));
   }
 
-  private static String unquoted(String value) {
+  /** Docker leaves the quotes of an environment file in a variable's value. */
+  static String unquoted(String value) {
     return value.strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
   }
 
@@ -134,17 +133,23 @@ public final class GroupSecret {
       throw new IllegalStateException(
           source + " is empty. Give all processes the same secret, which `raft secret` prints");
     }
-    if (secrets.size() > MAX_SECRETS || !secrets.stream().allMatch(VALID.asMatchPredicate())) {
+    if (secrets.size() > MAX_SECRETS || !secrets.stream().allMatch(GroupSecret::looksRandom)) {
       throw unusable(source);
     }
     return new GroupSecret(secrets);
   }
 
+  private static boolean looksRandom(String secret) {
+    return DIGITS.matcher(secret).matches()
+        && secret.chars().distinct().count() >= MIN_DIFFERENT_DIGITS;
+  }
+
   private static IllegalStateException unusable(String source) {
     return new IllegalStateException(
         source
-            + " must have a secret of at least 32 random letters, digits or signs from +/=_-, and"
-            + " nothing else but up to three more such secrets. `raft secret` prints a good one");
+            + " must have a secret of at least 32 random hex digits, and nothing else but up to"
+            + " three more such secrets. `raft secret` prints a good one"
+            + (source.equals(VARIABLE) ? ". The name of a file belongs in " + FILE_VARIABLE : ""));
   }
 
   /** Returns the HMAC of the key under each secret, in hexadecimal. */

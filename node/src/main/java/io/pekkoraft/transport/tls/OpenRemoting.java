@@ -1,6 +1,8 @@
 package io.pekkoraft.transport.tls;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
@@ -14,6 +16,7 @@ import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Refuses a process that other machines could use without credentials, and one that would run in
@@ -61,10 +64,8 @@ public final class OpenRemoting {
     }
     Config config = system.settings().config();
     check(config, System.getenv());
-    if (SharedSecretTls.isSelected(config)) {
-      if (Tls.provider(system) instanceof SharedSecretTls tls && tls.secret() != null) {
-        logState(tls.plainText());
-      }
+    if (Tls.provider(system) instanceof SharedSecretTls tls) {
+      logState(tls, config);
     } else if (Tls.isEnabled(config)) {
       checkKeyStores(system, config);
     }
@@ -150,8 +151,14 @@ public final class OpenRemoting {
     }
   }
 
-  private static void logState(PlainText plainText) {
-    if (plainText.isAccepted()) {
+  private static void logState(SharedSecretTls tls, Config config) {
+    PlainText plainText = tls.plainText();
+    if (tls.secret() == null) {
+      boolean isLocal = boundHosts(config).allMatch(OpenRemoting::isLoopback);
+      LOG.atLevel(isLocal ? Level.INFO : Level.WARN).log(
+          "this process has no secret, so remoting runs in plain text, although Pekko calls its"
+              + " transport tls-tcp");
+    } else if (plainText.isAccepted()) {
       LOG.warn(
           "connections without the secret are still accepted, because {} is {}. Take the next step"
               + " when all processes have taken this one{}.",
@@ -163,8 +170,23 @@ public final class OpenRemoting {
     }
   }
 
+  /**
+   * Returns whether the operator has said that something else protects the network.
+   *
+   * @throws IllegalStateException if the setting is neither on nor off
+   */
+  public static boolean trustsNetwork(Config config) {
+    String value = GroupSecret.unquoted(config.getString(TRUST)).toLowerCase(Locale.ROOT);
+    try {
+      return !value.isEmpty() && ConfigFactory.parseMap(Map.of(TRUST, value)).getBoolean(TRUST);
+    } catch (ConfigException.WrongType other) {
+      throw new IllegalStateException(
+          TRUST + " (PEKKO_RAFT_TRUST_NETWORK) must be on or off", other);
+    }
+  }
+
   private static void refuseIfExposed(Config config, String why) {
-    if (config.getBoolean(TRUST)) {
+    if (trustsNetwork(config)) {
       return;
     }
     for (String host : boundHosts(config).toList()) {

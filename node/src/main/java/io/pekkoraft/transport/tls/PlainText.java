@@ -25,8 +25,9 @@ enum PlainText {
    * @throws IllegalStateException if the setting has another value
    */
   static PlainText of(Config config) {
+    String value = GroupSecret.unquoted(config.getString(KEY));
     try {
-      return valueOf(config.getString(KEY).strip().toUpperCase(Locale.ROOT));
+      return value.isEmpty() ? REFUSE : valueOf(value.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException unknown) {
       throw new IllegalStateException(KEY + " (" + VARIABLE + ") must be send, accept or refuse");
     }

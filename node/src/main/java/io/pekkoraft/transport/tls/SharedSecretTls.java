@@ -26,6 +26,8 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
@@ -72,6 +74,7 @@ import scala.Option;
 public final class SharedSecretTls implements SSLEngineProvider {
   static final String PROTOCOL = "TLSv1.3";
 
+  private static final Logger LOG = LoggerFactory.getLogger(SharedSecretTls.class);
   private static final Id ID = new Id();
 
   /** Lets Artery and the direct connections share one key, and one reading of the secret. */
@@ -79,7 +82,12 @@ public final class SharedSecretTls implements SSLEngineProvider {
     @Override
     public Credentials createExtension(ExtendedActorSystem system) {
       Config config = system.settings().config();
-      OpenRemoting.check(config, System.getenv());
+      try {
+        OpenRemoting.check(config, System.getenv());
+      } catch (IllegalStateException refused) {
+        LOG.error("{}.", refused.getMessage()); // Pekko hides the message in a cause
+        throw refused;
+      }
       return Credentials.of(GroupSecret.read(config, System.getenv()), PlainText.of(config));
     }
   }

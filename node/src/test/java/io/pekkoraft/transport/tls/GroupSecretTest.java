@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupSecretTest {
-  private static final String SECRET = "0123456789abcdefABCDEF+/=_-01234";
+  private static final String SECRET = "0123456789abcdefABCDEF0123456789";
   private static final String OTHER = GroupSecret.random();
   private static final Config NO_FILE = withFile("");
 
@@ -78,6 +78,10 @@ class GroupSecretTest {
         "0123456789abcdef0123456789abcde",
         SECRET + ",hunter2",
         "${THE_SECRET_OF_THE_GROUP_IN_PRODUCTION}",
+        "REPLACE_WITH_THE_OUTPUT_OF_raft_secret",
+        "/run/secrets/pekko-raft/raft-secret",
+        "0000000000000000000000000000000000000000000000000000000000000000",
+        SECRET + "\n----------------------------------------",
         "correct horse battery staple and some more words",
         SECRET + "," + SECRET + "," + SECRET + "," + SECRET + "," + SECRET
       })
@@ -107,7 +111,14 @@ class GroupSecretTest {
     String file = Files.createFile(temp.resolve(OTHER)).toString();
     assertThatIllegalStateException()
         .isThrownBy(() -> tags(file))
-        .withMessageContaining("Set PEKKO_RAFT_SECRET_FILE instead");
+        .withMessageContaining("belongs in PEKKO_RAFT_SECRET_FILE");
+  }
+
+  @Test
+  void an_empty_variable_beside_the_file_is_ignored() throws Exception {
+    String file = file(OTHER.getBytes(UTF_8));
+    assertThat(tags(NO_FILE, Map.of(GroupSecret.VARIABLE, "", GroupSecret.FILE_VARIABLE, file)))
+        .isEqualTo(tags(OTHER));
   }
 
   @Test

@@ -62,6 +62,21 @@ class OpenRemotingTest {
     assertStarts(settings, Map.of());
   }
 
+  /** Docker leaves the quotes of an environment file in place. */
+  @Test
+  void the_values_of_the_variables_may_have_quotes_or_be_empty() {
+    String trust = REACHABLE + "pekko-raft.trust-network = ";
+    assertStarts(trust + "'on'", Map.of());
+    assertStarts(INCLUDE + REACHABLE + "pekko-raft.secret.plain-text = \"\"", SECRET);
+    assertStarts(INCLUDE + TRUSTED + "pekko-raft.secret.plain-text = 'send'", SECRET);
+    assertThatIllegalStateException()
+        .isThrownBy(() -> OpenRemoting.check(config(trust + "\"\""), Map.of()))
+        .withMessageContaining("it has no TLS");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> OpenRemoting.check(config(trust + "maybe"), Map.of()))
+        .withMessageContaining("must be on or off");
+  }
+
   @Test
   void the_secret_is_enough_at_any_address() {
     assertStarts(INCLUDE + REACHABLE, SECRET);
