@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.pekkoraft.transport.tls.OpenRemoting;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.transport.Transport;
 import io.pekkoraft.transport.tls.GroupSecret;
+import io.pekkoraft.transport.tls.OpenRemoting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

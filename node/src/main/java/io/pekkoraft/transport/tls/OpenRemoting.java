@@ -155,9 +155,10 @@ public final class OpenRemoting {
     PlainText plainText = tls.plainText();
     if (tls.secret() == null) {
       boolean isLocal = boundHosts(config).allMatch(OpenRemoting::isLoopback);
-      LOG.atLevel(isLocal ? Level.INFO : Level.WARN).log(
-          "this process has no secret, so remoting runs in plain text, although Pekko calls its"
-              + " transport tls-tcp");
+      LOG.atLevel(isLocal ? Level.INFO : Level.WARN)
+          .log(
+              "this process has no secret, so remoting runs in plain text, although Pekko calls its"
+                  + " transport tls-tcp");
     } else if (plainText.isAccepted()) {
       LOG.warn(
           "connections without the secret are still accepted, because {} is {}. Take the next step"
