@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The example projects of each supported release build and run against the present artifacts. They
- * come from the Git history, and only the version of pekko-raft is changed in their POMs.
+ * come from the Git history, and only the version of pekko-raft is changed in their POMs, apart from the
+ * upgrade steps of the changelog.
  */
 @Tag("extended")
 @Tag("applications")
@@ -204,6 +205,9 @@ class ReleasedProgramsIT {
   @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_carts_store_an_item_and_their_projection_counts_it(Release release) throws IOException {
     Path project = project(release, "carts");
+    if (release == Release.V0_6_0) {
+      manageAllOfPekkoHttp(project.resolve("pom.xml"));
+    }
     maven(project, "package");
     int port = FreePorts.takeConsecutive(3);
     RunningProgram carts =
@@ -235,6 +239,14 @@ class ReleasedProgramsIT {
                 .variable("JAVA_HOME", System.getProperty("java.home"))
                 .variable("SINGLETON_PORT", FreePorts.takeConsecutive(3)));
     List.of("a", "b", "c").forEach(id -> nodes.awaitOutput("Node " + id + " gets answers"));
+  }
+
+  /** Takes the changelog's upgrade step for a POM that was copied from the carts. */
+  private static void manageAllOfPekkoHttp(Path pom) throws IOException {
+    String end = "    </dependencies>\n  </dependencyManagement>";
+    String managed =
+        "<dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_2.13</artifactId><version>1.3.0</version></dependency>";
+    Files.writeString(pom, Files.readString(pom).replace(end, managed + end));
   }
 
   private static List<String> projects(Release release) {
