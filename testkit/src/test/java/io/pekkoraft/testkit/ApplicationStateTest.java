@@ -173,9 +173,10 @@ class ApplicationStateTest {
 
   @Test
   void an_incomplete_snapshot_is_reported_with_its_index_after_a_restart() {
-    Simulator simulation = run(Forgetful::new, 500);
+    Simulator simulation = run(Forgetful::new, 510);
     SimulatedMember node = simulation.node(NodeId.of("b")); // the leader, which applies first
     long snapshot = node.disk().snapshotIndex();
+    assertThat(snapshot).as("commands follow the snapshot").isBetween(1L, 509L);
     node.crash();
     node.start();
     assertThatThrownBy(() -> simulation.elapse(Duration.ofSeconds(5)))

@@ -24,7 +24,10 @@ class MixedVersionsTest {
   private static final int SEEDS = Integer.getInteger("raft.versions.seeds", 4);
   private static final long FIRST = Long.getLong("raft.seed.first", 1);
   private static final long SALT = 0x5E1F;
-  private static final long OLDER = 0;
+
+  /** A log names its epoch in its first entry, so a member without that feature gets no vote. */
+  private static final long OLDER = Feature.ALL - Feature.EPOCHS.removeFrom(Feature.ALL);
+
   private static final Duration LONGEST = Duration.ofSeconds(5);
 
   /** A write that is retried on one member after another until it is committed. */
