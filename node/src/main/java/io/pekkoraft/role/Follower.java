@@ -260,6 +260,7 @@ public final class Follower extends Role {
     doPeriodicWork();
     long leftNanos = timer.leftNanos();
     if (leftNanos > 0) {
+      subsystems.staleDisk.renewIfDue();
       node.arm(Timeout.ELECTION, leftNanos);
       return this;
     }
@@ -287,7 +288,6 @@ public final class Follower extends Role {
     subsystems.held.forgetDone();
     subsystems.compaction.takeIfFull();
     subsystems.stalls.check();
-    subsystems.staleDisk.renewIfDue();
     NodeId leader = leader();
     if (leader != null) {
       subsystems.absences.follows(leader);

@@ -228,8 +228,8 @@ public final class StaleDiskCheck {
 
   /**
    * Takes a greater start number if the log has grown, which lets every peer recognize the copies
-   * that were made before. Called after each write, and periodically for the last writes before a
-   * group becomes idle.
+   * that were made before. Called periodically, but not during an election, in which the write
+   * would delay the votes on a slow disk.
    */
   public void renewIfDue() {
     long last = node.state().log().lastIndex();
@@ -252,7 +252,6 @@ public final class StaleDiskCheck {
       announced = true;
       node.state().configuration().others(node.self()).forEach(this::announceTo);
     }
-    renewIfDue();
   }
 
   /**

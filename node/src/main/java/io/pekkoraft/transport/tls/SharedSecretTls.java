@@ -115,7 +115,8 @@ public final class SharedSecretTls implements SSLEngineProvider {
         : config;
   }
 
-  static boolean isSelected(Config config) {
+  /** Returns whether the configuration names this provider. */
+  public static boolean isSelected(Config config) {
     return Tls.isEnabled(config)
         && config.getString(Tls.PROVIDER).equals(SharedSecretTls.class.getName());
   }
