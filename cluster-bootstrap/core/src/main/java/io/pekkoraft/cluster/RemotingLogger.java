@@ -1,7 +1,7 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.cluster.remote.RemoteAdmin;
-import io.pekkoraft.transport.tls.Tls;
+import io.pekkoraft.transport.tls.SharedSecretTls;
 import java.io.NotSerializableException;
 import java.util.HashSet;
 import java.util.Set;
@@ -115,7 +115,7 @@ public final class RemotingLogger extends Slf4jLogger {
     String message = String.valueOf(warning.message());
     Matcher noTrust = NO_TRUST.matcher(message);
     if (noTrust.matches()
-        && Tls.usesKeyStores(context().system().settings().config())
+        && !SharedSecretTls.isSelected(context().system().settings().config())
         && reported.size() < MAX_REPORTED
         && reported.add(noTrust.group("to"))) {
       LOG.warn(

@@ -91,6 +91,8 @@ class ReplacedGroupTest {
   void a_process_without_a_member_accepts_no_lease_from_the_old_group() {
     backup.restoreAt("a");
     cluster.start("a");
+    assertThat(getsLease("early")).as("while the old group's leases may last").isFalse();
+    cluster.elapse(LIMIT);
     assertThat(getsLease("restored")).isTrue();
 
     cluster.crash("a");

@@ -116,6 +116,8 @@ class SleepingFormationTest extends SleepFixture {
   @EnumSource(Shape.class)
   void a_sleeping_group_sends_only_its_periodic_heartbeats(Shape shape) {
     ApplicationCluster cluster = startAsleep(shape, "b");
+    cluster.elapse(Duration.ofSeconds(40)); // the first wake-up also renews the start numbers
+    formationMessages.clear();
     long before = messages;
 
     cluster.elapse(Duration.ofSeconds(65));

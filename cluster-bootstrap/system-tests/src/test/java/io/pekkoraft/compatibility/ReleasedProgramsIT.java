@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The example projects of each supported release build and run against the present artifacts. They
- * come from the Git history, and only the version of pekko-raft is changed in their POMs, apart from the
- * upgrade steps of the changelog.
+ * come from the Git history, and only the version of pekko-raft is changed in their POMs, apart
+ * from the upgrade steps of the changelog.
  */
 @Tag("extended")
 @Tag("applications")

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,7 +97,7 @@ final class ActorCheck {
 
   /** Reads the shard's settings by reflection, because Sharding is not among our dependencies. */
   private static boolean writesToAllNodes(ActorRef shard) throws ReflectiveOperationException {
-    Object actor = ((ActorCell) ((ActorRefWithCell) shard).underlying()).actor();
+    Object actor = actorOf(shard);
     Field field =
         Stream.of(actor.getClass().getDeclaredFields())
             .filter(one -> one.getType().getSimpleName().equals("ClusterShardingSettings"))
@@ -113,9 +114,20 @@ final class ActorCheck {
    */
   void onSingleton(ActorRef singleton, ActorRef manager) {
     if (!accepted.contains(manager.path())) {
-      requireLease(manager, manager.path(), names.ofManager(manager.path()));
+      if (!hasLease(manager)) {
+        requireLease(manager, manager.path(), names.ofManager(manager.path()));
+      }
       accept(singleton, manager.path());
     }
+  }
+
+  /** A lease of the application's own choice also keeps a singleton from running twice. */
+  private static boolean hasLease(ActorRef manager) {
+    return actorOf(manager) instanceof ClusterSingletonManager actor && actor.lease().isDefined();
+  }
+
+  private static Object actorOf(ActorRef ref) {
+    return ((ActorCell) ((ActorRefWithCell) ref).underlying()).actor();
   }
 
   private void requireLease(ActorRef parent, ActorPath owner, String lease) {
