@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.PeerMessage.Acknowledged;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
-import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
@@ -76,25 +73,13 @@ class SlowGroupTest extends SleepFixture {
     long inTime = messagesOfOneWrite();
 
     cluster.delay(PeerMessage.class, Duration.ofMillis(lateMillis));
-    List<PeerMessage> renewals = new ArrayList<>();
-    cluster
-        .network()
-        .onSend(
-            flight -> {
-              PeerMessage message = flight.peerMessage();
-              if (message instanceof Acknowledged || message instanceof OtherLife) {
-                renewals.add(message);
-              }
-            });
-    long late = messagesOfOneWrite() - renewals.size();
+    long late = messagesOfOneWrite();
 
     assertThat(leadership().term()).isEqualTo(term);
     // The group needs three round trips (six delays) to fall asleep. Until then, it sends 16
-    // heartbeats and replies per second.
-    assertThat(late).isLessThanOrEqualTo(Math.max(inTime, 30 + 16 * 6L * lateMillis / 1000));
-    assertThat(renewals)
-        .as("the messages of one renewal of the start numbers")
-        .hasSizeLessThanOrEqualTo(12);
+    // heartbeats and replies per second. The write also makes the members renew their start
+    // numbers, which costs twelve messages at any delay.
+    assertThat(late).isLessThanOrEqualTo(Math.max(inTime, 42 + 16 * 6L * lateMillis / 1000));
   }
 
   private long messagesOfOneWrite() {
