@@ -317,7 +317,14 @@ public final class ArteryConnection implements AutoCloseable {
     String mismatch =
         answer.isDone() ? "" : SecretProbe.of(system).mismatch(AddressFromURIString.parse(process));
     if (!mismatch.isEmpty()) {
-      answer.completeExceptionally(notFound("the member at " + hostAndPort + " " + mismatch));
+      answer.completeExceptionally(
+          notFound(
+              "the member at "
+                  + hostAndPort
+                  + " "
+                  + mismatch
+                  + ". This command takes a secret from the environment, and TLS settings from"
+                  + " --config FILE"));
     }
   }
 
