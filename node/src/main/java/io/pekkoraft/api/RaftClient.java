@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Sends commands and queries to a group. In a process that has a member of the group, the client is
@@ -110,6 +111,15 @@ public interface RaftClient {
    */
   default long epoch() {
     return 0;
+  }
+
+  /**
+   * Returns whether the present epoch began with a recovery or a restore. The result may be false
+   * until this client has found a leader of that epoch.
+   */
+  @InternalApi
+  default boolean isSuccessor() {
+    return false;
   }
 
   /**

@@ -7,6 +7,7 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NameRules;
 import io.pekkoraft.message.Refusal;
 import io.pekkoraft.observe.RequestTracers;
@@ -230,6 +231,11 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   }
 
   @Override
+  public boolean isSuccessor() {
+    return queue.term() >= GroupIdentity.TERMS;
+  }
+
+  @Override
   public long epoch() {
     return unbound.epoch();
   }
@@ -255,6 +261,11 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
     Access(boolean bySession, EpochBinding epoch) {
       this.bySession = bySession;
       this.epoch = epoch;
+    }
+
+    @Override
+    public boolean isSuccessor() {
+      return RemoteClient.this.isSuccessor();
     }
 
     @Override

@@ -209,6 +209,7 @@ final class RemoteGroup {
               + " sessions of this client are over",
           name,
           Long.toHexString(present));
+      queue.enterTerm(0);
       queue.enterEpoch(present);
       term = 0; // terms and indexes of two epochs cannot be compared
       leader = "";
@@ -237,6 +238,7 @@ final class RemoteGroup {
   private void learnLeader(RemoteMember contact, View view) {
     if (view.term() > term) {
       term = view.term();
+      queue.enterTerm(term);
       leader = "";
     }
     if (view.term() == term && contact.knowsLeader) {

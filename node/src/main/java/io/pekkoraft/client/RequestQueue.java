@@ -64,6 +64,7 @@ public final class RequestQueue implements RequestChannel {
   private volatile RequestTracer tracer = RequestTracer.NONE;
   private volatile boolean stampsCommands;
   private volatile long epoch;
+  private volatile long term;
   private volatile @Nullable Outcome closed;
   private volatile @Nullable Outcome draining;
 
@@ -144,6 +145,15 @@ public final class RequestQueue implements RequestChannel {
   /** Sets the epoch. A member calls this once, and a remote client whenever the epoch changes. */
   public void enterEpoch(long present) {
     epoch = present;
+  }
+
+  /** Publishes the newest term that a remote client has seen in the present epoch. */
+  void enterTerm(long newest) {
+    term = newest;
+  }
+
+  long term() {
+    return term;
   }
 
   /** Makes the leader add a timestamp to each command that is submitted from now on. */

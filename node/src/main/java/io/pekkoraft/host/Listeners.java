@@ -46,6 +46,7 @@ public final class Listeners implements NodeObserver {
   private @Nullable MembersChanged members;
   private @Nullable MemberFailed failed;
   private boolean isClosed;
+  private volatile long leaderTerm;
 
   /**
    * @param executor runs the listeners, which may block
@@ -208,7 +209,15 @@ public final class Listeners implements NodeObserver {
     }
   }
 
+  /** Returns the term of the last leader that this member has known, or 0. */
+  long leaderTerm() {
+    return leaderTerm;
+  }
+
   private void updateLeader(@Nullable NodeId known, long term) {
+    if (known != null) {
+      leaderTerm = term;
+    }
     boolean hasChanged =
         !Objects.equals(known, leader.leader()) || (known != null && term != leader.term());
     if (hasChanged) {

@@ -20,6 +20,7 @@ import io.pekkoraft.client.RetryingClient;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
@@ -143,6 +144,11 @@ final class LocalRaftGroup implements HostedMember {
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
     return completions.handOver(requestQueue.submitRead(query, consistency, timeout));
+  }
+
+  @Override
+  public boolean isSuccessor() {
+    return listeners.leaderTerm() >= GroupIdentity.TERMS;
   }
 
   @Override

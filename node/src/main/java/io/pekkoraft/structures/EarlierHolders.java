@@ -30,9 +30,10 @@ import org.slf4j.LoggerFactory;
  * <p>Before a process hands out a grant, it makes sure that the key {@link #USE} names the present
  * epoch, and at least the grant's time to live. A restored state therefore names the old epoch and
  * its longest time to live. The first process that finds such a value replaces it, and in the same
- * update puts the key {@link #WAIT}, which expires after that time. No process hands out a grant
- * while that key exists. The key expires in log time, so the wait needs no time of day, and
- * outlasts restarts and elections.
+ * update puts the key {@link #WAIT}, which expires after that time. If the restored state lacks
+ * {@link #USE}, the wait lasts for the request's own time to live. No process hands out a grant
+ * while the key {@link #WAIT} exists. The key expires in log time, so the wait needs no time of
+ * day, and outlasts restarts and elections.
  *
  * <p>Both are ordinary keys, so the state machine needs no new version. A process asks once for
  * each epoch, and again for a longer time to live. Thread-safe.
@@ -53,6 +54,9 @@ public final class EarlierHolders {
   private static final byte[] BOTH = Layout.query(new Query(Query.Kind.ENTRIES, PREFIX, "", 0));
   private static final byte[] NO_BYTES = {};
 
+  /** Limits the wait, so that one very long grant does not hold up all the others. */
+  private static final long MOST_NANOS = Duration.ofMinutes(5).toNanos();
+
   /** The value of {@link #USE}: an epoch, and the longest time to live of a grant so far. */
   private record Use(long epoch, long longestNanos) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{1,16}) ([1-3]?[0-9]{1,18})");
@@ -66,6 +70,10 @@ public final class EarlierHolders {
 
     byte[] toBytes() {
       return (Long.toHexString(epoch) + " " + longestNanos).getBytes(UTF_8);
+    }
+
+    long waitNanos() {
+      return Math.min(longestNanos, MOST_NANOS);
     }
 
     boolean covers(Use other) {
@@ -86,13 +94,12 @@ public final class EarlierHolders {
   public CompletionStage<Optional<Outcome>> objection(
       RaftClient group, long epoch, Duration timeToLive, Duration timeout) {
     Use wanted = new Use(epoch, timeToLive.toNanos());
-    return epoch == 0 || allowed.covers(wanted)
-        ? now(null)
-        : read(group.inEpoch(epoch), wanted, timeout);
+    return epoch == 0 || allowed.covers(wanted) ? now(null) : read(group, wanted, timeout);
   }
 
   private CompletionStage<Optional<Outcome>> read(RaftClient group, Use wanted, Duration timeout) {
     return group
+        .inEpoch(wanted.epoch)
         .read(BOTH, ReadConsistency.linearizable(), timeout)
         .thenCompose(
             outcome ->
@@ -112,8 +119,9 @@ public final class EarlierHolders {
     Use next =
         new Use(
             wanted.epoch, Math.max(wanted.longestNanos, found == null ? 0 : found.longestNanos));
-    boolean beginsWait = found != null && found.epoch != wanted.epoch;
+    boolean beginsWait = found == null ? group.isSuccessor() : found.epoch != wanted.epoch;
     return group
+        .inEpoch(wanted.epoch)
         .propose(update(stored.revision(), next, beginsWait), timeout)
         .thenCompose(
             outcome -> {
@@ -129,7 +137,7 @@ public final class EarlierHolders {
                     beginsWait ? new Outcome.Rejected(answer.reason()) : waits ? MAY_REMAIN : null);
               }
               if (beginsWait) {
-                LOG.warn("for {}, {}", Duration.ofNanos(next.longestNanos), MAY_REMAIN.reason());
+                LOG.warn("for {}, {}", Duration.ofNanos(next.waitNanos()), MAY_REMAIN.reason());
               }
               return verdict(next, waits || beginsWait);
             });
@@ -139,7 +147,7 @@ public final class EarlierHolders {
     List<Change> changes = new ArrayList<>();
     changes.add(new Change(Change.Kind.PUT, USE, next.toBytes(), 0, 0, false));
     if (beginsWait) {
-      changes.add(new Change(Change.Kind.PUT, WAIT, NO_BYTES, 0, next.longestNanos, false));
+      changes.add(new Change(Change.Kind.PUT, WAIT, NO_BYTES, 0, next.waitNanos(), false));
     }
     Condition unchanged = new Condition(USE, Condition.Test.REVISION, revision, NO_BYTES);
     return Layout.command(new Command.Update(List.of(unchanged), changes));

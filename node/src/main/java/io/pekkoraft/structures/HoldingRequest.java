@@ -15,7 +15,7 @@ import org.apache.pekko.Done;
  * arrives after that, it is released automatically, because nobody else could release it.
  */
 final class HoldingRequest {
-  private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(250);
+  static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(250);
 
   private final RaftStructures structures;
 

@@ -461,6 +461,11 @@ public final class RaftStructures implements AutoCloseable {
     var unused = Deadlines.complete(system, future, after, otherwise);
   }
 
+  /** See {@link RaftClient#isSuccessor}. */
+  boolean isSuccessor() {
+    return client.isSuccessor();
+  }
+
   /** Returns the reason, if any, why a grant of this epoch must not reach the application yet. */
   CompletionStage<Optional<Outcome>> objectionToGrant(long epoch) {
     return earlierHolders.objection(client, epoch, timeToLive, defaultTimeout);

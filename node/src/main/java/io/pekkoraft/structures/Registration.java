@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Runs one call of {@link RaftMap#register}. It waits until no other session holds the key, because
  * taking the key over would leave two holders for a while. It then puts the key and watches it, so
- * that the holder learns of a change or removal.
+ * that the holder learns of a change or removal. Readers see the key as soon as it is put, so a
+ * restored or recovered group first waits for its {@link EarlierHolders}.
  */
 final class Registration {
   private static final byte[] NO_BYTES = {};
@@ -69,6 +70,26 @@ final class Registration {
    * @return a stage that yields true if the key had a different revision
    */
   private CompletionStage<Boolean> put(long revision) {
+    if (!structures.isSuccessor() || request.isDecided()) {
+      return putNow(revision);
+    }
+    atDeadline = new Outcome.TimedOut(timeout);
+    return structures
+        .objectionToGrant(structures.epoch())
+        .thenCompose(objection -> objection.isEmpty() ? putNow(revision) : putLater(revision));
+  }
+
+  private CompletionStage<Boolean> putLater(long revision) {
+    CompletableFuture<Boolean> isTaken = new CompletableFuture<>();
+    structures.schedule(
+        HoldingRequest.ASK_AGAIN_AFTER,
+        () -> {
+          var unused = put(revision).thenAccept(isTaken::complete);
+        });
+    return isTaken;
+  }
+
+  private CompletionStage<Boolean> putNow(long revision) {
     Duration left = structures.until(deadlineNanos);
     if (left.isZero() || request.isDecided()) {
       return CompletableFuture.completedFuture(false);
@@ -80,7 +101,30 @@ final class Registration {
     Change put = new Change(Change.Kind.PUT, key, value, 0, 0, true);
     return request
         .propose(ifAt(revision, put), left.plus(structures.timeToLive()))
-        .thenApply(this::answered);
+        .thenCompose(this::withdrawIfEarly);
+  }
+
+  /**
+   * Removes the key again if earlier holders may remain. That happens if the put began before this
+   * process had found the leader of a restored or recovered group.
+   */
+  private CompletionStage<Boolean> withdrawIfEarly(RaftStructures.Proposal proposal) {
+    if (!structures.isSuccessor()
+        || !(structures.result(proposal.outcome()) instanceof TypedOutcome.Answered<Answer> done)
+        || done.answer().status() == Status.NOT_MET) {
+      return CompletableFuture.completedFuture(answered(proposal));
+    }
+    return structures
+        .objectionToGrant(proposal.lease().epoch())
+        .thenApply(
+            objection -> {
+              if (objection.filter(EarlierHolders.MAY_REMAIN::equals).isEmpty()) {
+                return answered(proposal);
+              }
+              proposal.lease().giveBack(removal(done.index()));
+              awaitTurn(proposal.lease(), done.index());
+              return true;
+            });
   }
 
   private boolean answered(RaftStructures.Proposal proposal) {
@@ -95,14 +139,18 @@ final class Registration {
       return false;
     }
     if (done.answer().status() == Status.NOT_MET) {
-      takenIndex = done.index();
-      session = proposal.lease().sessionId();
-      sessionEpoch = proposal.lease().epoch();
-      atDeadline = new Outcome.TimedOut(timeout);
+      awaitTurn(proposal.lease(), done.index());
       return true;
     }
     hold(proposal.lease(), done.index());
     return false;
+  }
+
+  private void awaitTurn(SessionLease lease, long index) {
+    takenIndex = index;
+    session = lease.sessionId();
+    sessionEpoch = lease.epoch();
+    atDeadline = new Outcome.TimedOut(timeout);
   }
 
   /** The returned stage yields true if the key must be read again immediately. */
@@ -131,8 +179,7 @@ final class Registration {
   }
 
   private void hold(SessionLease lease, long revision) {
-    Change remove = new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false);
-    RaftHolding holding = new RaftHolding(structures, lease, ifAt(revision, remove), revision);
+    RaftHolding holding = new RaftHolding(structures, lease, removal(revision), revision);
     ReadLoop guard = new ReadLoop(() -> loseIfChanged(holding));
     holding.whenOver(guard::end);
     request.grant(
@@ -164,6 +211,10 @@ final class Registration {
 
   private static long revision(TypedOutcome.Answered<Answer> entry) {
     return entry.answer().items().get(0).revision();
+  }
+
+  private Update removal(long revision) {
+    return ifAt(revision, new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false));
   }
 
   private Update ifAt(long revision, Change change) {

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A client of a group whose members run in other processes. This process does not need a member of
@@ -173,6 +174,12 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
   public CompletionStage<Outcome> proposeOnce(
       String key, Duration remembered, byte[] command, Duration timeout) {
     return client.proposeOnce(key, remembered, command, timeout);
+  }
+
+  @InternalApi
+  @Override
+  public boolean isSuccessor() {
+    return client.isSuccessor();
   }
 
   @Override

@@ -167,7 +167,9 @@ final class RestoreCheck {
           "this node was restored or recovered, and waits for {}, which have data of its groups"
               + " but have not said which writes. To keep their writes, let them read their data"
               + " and start their members. To go on with this node's data, stop them, rename their"
-              + " data directories, and let them join with empty ones",
+              + " data directories, and let them join with empty ones. If several nodes were"
+              + " restored or recovered, they wait for each other: stop all but one, and empty the"
+              + " stopped ones in that way",
           rule.claimingData());
     }
   }

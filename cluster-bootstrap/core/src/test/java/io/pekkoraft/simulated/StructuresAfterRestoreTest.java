@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The process d is a remote client, and keeps running while the group is restored from a backup or
@@ -228,6 +229,47 @@ class StructuresAfterRestoreTest {
     assertThat(old.isHeld()).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({"RESTORE, a, d", "RECOVER, d, b"})
+  void a_lock_is_not_held_twice_if_the_kept_state_knows_of_no_lock(
+      Tool tool, String successor, String holder) throws IOException {
+    put("a", "kept");
+    keepThisState(tool);
+    RaftHolding old = done(holder, one -> one.lock("lost").acquire(LIMIT));
+    cluster.isolate(holder);
+
+    rollBack(tool);
+    done(successor, one -> config(one).get("k", LIMIT));
+    var request = on(successor, one -> one.lock("lost").acquire(LIMIT));
+    cluster.elapse(TIME_TO_LIVE.minusSeconds(1));
+    assertThat(request).isNotDone();
+
+    assertThat(cluster.await("the grant", LIMIT, request).answer().isHeld()).isTrue();
+    assertThat(old.isHeld()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readers_see_a_registered_key_only_after_the_wait(boolean knowsLeader) throws IOException {
+    done(REMOTE, one -> one.lock("earlier").acquire(LIMIT));
+    keepThisState(Tool.RESTORE);
+    rollBack(Tool.RESTORE);
+    Values seen = new Values();
+    if (knowsLeader) {
+      done("a", one -> config(one).get("key", LIMIT));
+      on("a", one -> config(one).watch("", 0, seen));
+    }
+
+    var request = on("a", one -> config(one).register("key", "a", LIMIT));
+    done("a", one -> config(one).get("key", LIMIT));
+    cluster.elapse(Duration.ofSeconds(3));
+
+    assertThat(done("a", one -> config(one).get("key", LIMIT)).value()).isNull();
+    assertThat(seen.values).isEmpty();
+    assertThat(cluster.await("the key", LIMIT, request).answer().isHeld()).isTrue();
+    assertThat(done("a", one -> config(one).get("key", LIMIT)).value()).isEqualTo("a");
+  }
+
   /**
    * A session id is a log index, so the restored group can give an old session's id to a new
    * session.
@@ -248,6 +290,9 @@ class StructuresAfterRestoreTest {
 
     rollBack(Tool.RESTORE);
     done("a", one -> config(one).get("k", LIMIT));
+    // This request begins the wait for earlier holders, and ends without opening a session.
+    on("a", one -> config(one).register("early", "a", Duration.ofSeconds(1)));
+    cluster.elapse(TIME_TO_LIVE.plusSeconds(1));
     writeUpTo(50);
     RaftHolding holder = done("a", one -> config(one).register("key", "a", LIMIT));
     assertThat(holder.token()).as("both sessions have the same id").isEqualTo(firstCommand);

@@ -93,8 +93,19 @@ class StoredGroupsTest {
       Node node = start(systems, "e");
       checkState(node);
       checkKeyLimit(node, release);
+      endWaitForEarlierHolders(node.shared());
       checkThatTheGroupsGoOn(node);
     }
+  }
+
+  /** The first lock of a restored group would otherwise wait for a minute. */
+  private static void endWaitForEarlierHolders(RaftStructures shared) {
+    var first = shared.lock("first").acquire(TIMEOUT);
+    RaftMap<String> own = shared.map("pekko-raft", Codec.text());
+    Systems.await(
+        "the wait begins", () -> answer(() -> own.get("locks-wait", TIMEOUT)).value() != null);
+    answer(() -> own.remove("locks-wait", TIMEOUT));
+    assertThat(get(first).isAnswered()).isTrue();
   }
 
   private Node start(Systems systems, String id) {

@@ -29,6 +29,11 @@ final class MemberInEpoch implements RaftClient {
   }
 
   @Override
+  public boolean isSuccessor() {
+    return member.isSuccessor();
+  }
+
+  @Override
   public long epoch() {
     return binding.epoch();
   }

@@ -95,6 +95,12 @@ public abstract class MemberRequests implements RaftMember, DirectProposals {
   }
 
   @Override
+  public boolean isSuccessor() {
+    RaftGroup running = running();
+    return running != null && running.isSuccessor();
+  }
+
+  @Override
   public long epoch() {
     RaftGroup running = running();
     if (running != null) {

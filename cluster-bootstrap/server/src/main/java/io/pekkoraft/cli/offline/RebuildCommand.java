@@ -16,8 +16,9 @@ import picocli.CommandLine.Option;
 abstract class RebuildCommand extends Subcommand {
   static final String OLD_HOLDERS =
       "Clients may still rely on locks and leases that the new group does not know about, so it"
-          + " grants none until their time to live has passed. Make sure that the old group has"
-          + " stopped.";
+          + " first waits for their time to live, up to five minutes. Make sure that the old group"
+          + " has stopped. If a time to live is longer than that, or longer than any that the new"
+          + " group knows of, let it pass before you start the new group.";
 
   static final String REPLACES_RUNNING =
       "When this node starts, it replaces %s on all nodes, even if they still work there. Writes"

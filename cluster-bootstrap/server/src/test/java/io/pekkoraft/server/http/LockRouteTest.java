@@ -3,6 +3,7 @@ package io.pekkoraft.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -177,6 +178,30 @@ class LockRouteTest {
     curl.type(request + "  # 409");
     node.elapse(Duration.ofSeconds(1));
     curl.type(request + "  # 200");
+  }
+
+  @Test
+  void a_new_epoch_waits_for_at_most_five_minutes() {
+    curl.type("curl -X POST '/locks/long?owner=ann&ttl=9999m'  # 200");
+    node.epoch = 2;
+    String request = "curl -X POST '/locks/l?owner=bob&ttl=10s'";
+
+    curl.type(request + "  # may still rely on");
+    node.elapse(Duration.ofSeconds(299));
+    curl.type(request + "  # 409");
+    node.elapse(Duration.ofSeconds(1));
+    curl.type(request + "  # 200");
+  }
+
+  @Test
+  void a_restored_group_that_knows_of_no_lock_waits_once_for_the_time_to_live_of_the_request() {
+    node.term = GroupIdentity.TERMS + 1;
+    String request = "curl -X POST '/locks/l?owner=bob&ttl=10s'";
+
+    curl.type(request + "  # may still rely on");
+    node.elapse(Duration.ofSeconds(10));
+    curl.type(request + "  # 200");
+    curl.type("curl -X POST '/locks/long?owner=ann&ttl=90s'  # 200");
   }
 
   @Test

@@ -285,6 +285,11 @@ final class OneNode implements ServedNode, RaftGroup {
   }
 
   @Override
+  public boolean isSuccessor() {
+    return term >= GroupIdentity.TERMS;
+  }
+
+  @Override
   public long epoch() {
     return epoch;
   }

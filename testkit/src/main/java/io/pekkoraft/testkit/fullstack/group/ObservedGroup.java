@@ -100,6 +100,11 @@ final class ObservedGroup implements RaftGroup {
   }
 
   @Override
+  public boolean isSuccessor() {
+    return inner.isSuccessor();
+  }
+
+  @Override
   public long epoch() {
     return inner.epoch();
   }
