@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import io.pekkoraft.server.ConfigurationFile;
-import io.pekkoraft.transport.Transport;
 import io.pekkoraft.transport.tls.OpenRemoting;
 import io.pekkoraft.transport.tls.SharedSecretTls;
 import java.net.InetAddress;
@@ -27,8 +26,11 @@ final class ToolSettings {
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
   private static final String HOST = "pekko.remote.artery.canonical.hostname";
 
-  /** Members of 0.6.0 fill the frames that their own settings allow, up to a whole message. */
-  private static final long FRAME_BYTES = Transport.MAX_BYTES + (64 << 10);
+  /**
+   * Has room for a part of a backup, which a member of 0.6.0 sends whole if its own frames allow
+   * that. Artery allocates many buffers of this size, so it is no larger.
+   */
+  private static final long FRAME_BYTES = (512 + 64) << 10;
 
   /**
    * Settings that override all other sources, including system properties and any {@code

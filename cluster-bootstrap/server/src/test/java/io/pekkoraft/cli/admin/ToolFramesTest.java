@@ -2,7 +2,6 @@ package io.pekkoraft.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.transport.Transport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -22,8 +21,8 @@ class ToolFramesTest {
   }
 
   @Test
-  void the_command_accepts_the_largest_message_of_the_library_in_one_frame() throws IOException {
-    assertThat(frameBytes("pekko.loglevel = INFO")).isGreaterThan(Transport.MAX_BYTES);
+  void the_command_accepts_a_whole_part_of_a_backup_in_one_frame() throws IOException {
+    assertThat(frameBytes("pekko.loglevel = INFO")).isBetween(520L << 10, 1L << 20);
   }
 
   @Test
