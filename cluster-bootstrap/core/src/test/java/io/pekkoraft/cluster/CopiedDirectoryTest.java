@@ -40,7 +40,8 @@ class CopiedDirectoryTest {
   private void assertInDoubt() {
     group.elapse(5);
     assertThat(group.status("c").leader()).isNull();
-    assertThat(group.status("b").reason()).contains("is a copy", "start [a]", "/data/COPIED-*");
+    assertThat(group.status("b").reason())
+        .contains("is a copy", "start [a]", "/data/COPIED-* and /data/origin");
   }
 
   @Test

@@ -92,7 +92,7 @@ public final class SimulatedDisk implements DiskOrigin {
 
   @Override
   public String markers() {
-    return "COPIED-*";
+    return "COPIED-* and origin";
   }
 
   @Override

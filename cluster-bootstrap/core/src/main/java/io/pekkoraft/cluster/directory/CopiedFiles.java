@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.directory;
 
+import io.pekkoraft.persistence.file.InodeMark;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.role.context.DiskOrigin;
@@ -96,7 +97,8 @@ final class CopiedFiles {
 
       @Override
       public String markers() {
-        return path.resolve(PREFIX) + "*";
+        // Where each mount gives new inode numbers, the mark would bring the doubt back.
+        return path.resolve(PREFIX) + "* and " + path.resolve(InodeMark.NAME);
       }
 
       @Override
