@@ -51,6 +51,10 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return header.from();
   }
 
+  private boolean mayFollow() {
+    return role.subsystems.copy.mayFollow(from());
+  }
+
   // --- elections
 
   @Override
@@ -93,7 +97,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   @Override
   public Role onAppendEntries(AppendEntries append) {
-    return role.onAppendEntries(header, append);
+    return mayFollow() ? role.onAppendEntries(header, append) : role;
   }
 
   @Override
@@ -103,6 +107,10 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   @Override
   public Role onHeartbeat(Heartbeat heartbeat) {
+    if (!mayFollow()) {
+      role.subsystems.copy.ignore(heartbeat);
+      return role;
+    }
     return role.onHeartbeat(header, heartbeat);
   }
 
@@ -135,7 +143,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   @Override
   public Role onInstallSnapshot(InstallSnapshot install) {
-    return role.onInstallSnapshot(header, install);
+    return mayFollow() ? role.onInstallSnapshot(header, install) : role;
   }
 
   @Override
@@ -153,7 +161,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
       role.subsystems.served.wanted(from(), wanted);
     } else if (message instanceof SnapshotPart part) {
       role.subsystems.fetch.on(from(), part);
-    } else if (message instanceof FetchSnapshot order && role instanceof Follower) {
+    } else if (message instanceof FetchSnapshot order && role instanceof Follower && mayFollow()) {
       role.subsystems.receiver.onFetchSnapshot(from(), order);
     }
     return role;
@@ -244,6 +252,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   public Role onAcknowledged(Acknowledged reminder) {
     StaleDiskCheck staleDisk = role.subsystems.staleDisk;
     staleDisk.onAcknowledged(from(), reminder);
+    role.subsystems.copy.onReply(from(), reminder.term());
     if (staleDisk.isOlder()) {
       return stepDown(staleDisk.reason());
     }

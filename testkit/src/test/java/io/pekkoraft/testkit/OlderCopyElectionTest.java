@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.LogEndReport;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.Acknowledged;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A member returns on an older copy of its disk while the leader is down, and meets a member that
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OlderCopyElectionTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration RENEWAL = RaftTestKit.SETTINGS.electionTimeout().multipliedBy(12);
+  private static final long WITHOUT_LOG_ENDS = Feature.ALL & ~(1L << 9);
 
   private final Simulator simulation =
       CheckedSimulator.of(3, 0, RaftTestKit.SETTINGS, 0, 7, "OlderCopyElectionTest");
@@ -166,6 +169,93 @@ class OlderCopyElectionTest {
 
     assertThat(restored.status().reason()).contains("is a copy").doesNotContain("start [");
     assertThat(restored.state().term()).isLessThan(term);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void copied_files_confirm_nothing_for_a_deposed_leader_that_was_paused(boolean thirdAnswers) {
+    simulation.elapse(SECOND);
+    SimulatedDisk copy = restored.disk().copyOfFiles();
+    leader.pause();
+    simulation.network().cut(leader.index(), restored.index());
+    simulation.network().cut(leader.index(), absent.index());
+    simulation.await(() -> restored.isLeader() || absent.isLeader(), SECOND.multipliedBy(20));
+    Operation confirmed =
+        simulation.operations().propose(restored.isLeader() ? restored : absent, 16, SECOND);
+    simulation.elapse(SECOND);
+    assertThat(confirmed.outcome()).isInstanceOf(Outcome.Committed.class);
+    absent.crash();
+    restored.crash();
+    restored.putBack(copy);
+    restored.start();
+    if (thirdAnswers) {
+      absent.start();
+    }
+    simulation.elapse(SECOND.dividedBy(2));
+    simulation.network().healAll();
+    simulation.network().cut(leader.index(), absent.index());
+    leader.resume();
+
+    Operation write = simulation.operations().propose(leader, 16, SECOND);
+    simulation.elapse(SECOND.multipliedBy(20));
+
+    assertThat(write.outcome()).isNotInstanceOf(Outcome.Committed.class);
+    assertThat(leader.isLeader()).isFalse();
+  }
+
+  @Test
+  void a_moved_member_catches_up_at_once_beside_members_of_the_previous_release() {
+    stopAndDowngrade(List.of(leader, absent));
+    restored.disk().becomeCopyOfFiles();
+    leader.start();
+    absent.start();
+    commit(3);
+
+    restored.start();
+    simulation.elapse(SECOND.dividedBy(2));
+
+    assertThat(restored.disk().isCopy()).isFalse();
+  }
+
+  @Test
+  void moved_members_ask_for_the_upgrade_of_a_running_member_of_the_previous_release() {
+    stopAndDowngrade(List.of(absent));
+    leader.disk().becomeCopyOfFiles();
+    restored.disk().becomeCopyOfFiles();
+
+    simulation.nodes().forEach(SimulatedMember::start);
+    simulation.elapse(SECOND.multipliedBy(10));
+
+    assertThat(restored.status().reason())
+        .contains("upgrade [" + absent.id() + "]")
+        .doesNotContain("start [");
+  }
+
+  /** Stops all members. The given ones lack the feature when they next start. */
+  private void stopAndDowngrade(List<SimulatedMember> older) {
+    simulation
+        .options()
+        .giveFeatures(node -> older.contains(node) ? WITHOUT_LOG_ENDS : Feature.ALL);
+    simulation.nodes().forEach(SimulatedMember::crash);
+  }
+
+  @Test
+  void a_moved_member_catches_up_although_a_voter_was_replaced_in_its_absence() {
+    restored.crash();
+    restored.disk().becomeCopyOfFiles();
+    SimulatedMember added = simulation.join();
+    added.start();
+    Configuration before = simulation.configuration();
+    Configuration after = before.without(absent.id()).withVoter(added.member());
+    simulation.operations().changeMembers(leader, before, after, SECOND, SECOND.multipliedBy(2));
+    simulation.elapse(SECOND.multipliedBy(2));
+    assertThat(simulation.configuration()).isEqualTo(after);
+    absent.crash();
+
+    restored.start();
+    simulation.elapse(SECOND.multipliedBy(15));
+
+    assertThat(restored.disk().isCopy()).isFalse();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.LogEndReport;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.role.context.DiskOrigin;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.NodeState;
@@ -14,14 +15,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restricts the votes of a member whose files are copies. Such a member is <em>in doubt</em>: it
- * may have been moved, or it may lack entries that it has acknowledged and votes that it has given.
+ * Restricts the votes and acknowledgements of a member whose files are copies. Such a member is
+ * <em>in doubt</em>: it may have been moved, or it may lack entries that it has acknowledged and
+ * votes that it has given.
  *
  * <p>The promise is that its vote elects no leader that lacks a committed entry, and no second
- * leader of a term. The assumption is that no other voter has lost the same data.
+ * leader of a term, and that it confirms nothing for a deposed leader. The assumption is that no
+ * other voter has lost the same data.
  *
  * <ol>
  *   <li>An entry that this member has helped to commit is also in another voter's log. A term in
@@ -29,16 +33,27 @@ import org.jspecify.annotations.Nullable;
  *   <li>The member asks all other voters for their term and the end of their log. It votes, also
  *       for itself, only when all have replied, and only for a later term and a log that is as new
  *       as each of theirs. By Raft 5.4.1, that log has every committed entry.
- *   <li>The member follows a leader as usual, because a leader that lacks a majority steps down,
- *       and one that had it with this member remembers its acknowledgements.
+ *   <li>The member may have forgotten a later term than a leader's, and a leader that was paused
+ *       has not stepped down. So it ignores a leader, heartbeats included, until those voters that
+ *       may know a later term are no majority, this member included. The others have shown that
+ *       they know none since its start: by a reply to it, or by keeping the leader in office
+ *       without it.
  *   <li>The doubt ends when an entry of the leader's term is on this disk, and that leader has
  *       answered the {@link StaleDiskCheck} without objection. The entry brings all that earlier
  *       terms have committed, and the answer covers the leader's own term.
  * </ol>
  *
- * <p>So a member that was only moved costs nothing while a leader exists or all voters run.
+ * <p>So a member that was only moved needs no operator while the others have a leader without it,
+ * or all voters run. One gap remains among five or more voters: a candidate that does not reply may
+ * hold a forgotten vote, and complete its majority only after the others have replied.
  */
 public final class CopiedDisk {
+  /**
+   * The number of election timeouts that no leader runs for without a majority. It exceeds the
+   * longest wait in {@code QuorumWatch}, which is ten.
+   */
+  private static final int OFFICE_TIMEOUTS = 12;
+
   private final NodeContext node;
   private final DiskOrigin origin;
   private final StaleDiskCheck staleDisk;
@@ -52,6 +67,15 @@ public final class CopiedDisk {
   private final Map<NodeId, Long> terms = new TreeMap<>();
 
   private boolean isInDoubt;
+
+  /** The latest term whose leader this member may follow. */
+  private long followedTerm;
+
+  /** The last heartbeat that this member has ignored. */
+  private @Nullable Heartbeat ignored;
+
+  /** The running time of that heartbeat's sender since the first ignored one of its term. */
+  private long ignoredNanos;
 
   public CopiedDisk(NodeContext node, DiskOrigin origin, StaleDiskCheck staleDisk) {
     this.node = node;
@@ -72,6 +96,54 @@ public final class CopiedDisk {
       }
     }
     return true;
+  }
+
+  /** Returns whether this member may handle the messages of the current term's leader. */
+  public boolean mayFollow(NodeId leader) {
+    if (!isInDoubt) {
+      return true;
+    }
+    long term = node.state().term();
+    if (followedTerm != term && repliesRuleOutLaterTerm(leader, term)) {
+      followedTerm = term;
+    }
+    return followedTerm == term;
+  }
+
+  private boolean repliesRuleOutLaterTerm(NodeId leader, long term) {
+    Predicate<NodeId> mayKnowLater = voter -> terms.getOrDefault(voter, Long.MAX_VALUE) > term;
+    LogEndReport end = ends.get(leader);
+    if (end == null && !node.isKnownToLack(leader, Feature.LOG_ENDS)) {
+      return false;
+    }
+    if (end != null && !new TreeSet<>(end.voters()).equals(new TreeSet<>(voters()))) {
+      // The leader's configuration may be a joint one, whose majorities the reply does not show.
+      return end.voters().stream().filter(id -> !id.equals(node.self())).noneMatch(mayKnowLater);
+    }
+    return !node.state().configuration().isMajority(mayKnowLater);
+  }
+
+  /**
+   * Measures how long a leader that this member may not follow stays in office without it. That is
+   * the only evidence if the voters have changed, so that this member cannot ask them. As in {@code
+   * QuorumWatch}, a pause of the leader counts only as a short gap.
+   */
+  public void ignore(Heartbeat heartbeat) {
+    askVoters();
+    Heartbeat before = ignored;
+    if (before == null || before.term() != heartbeat.term()) {
+      ignored = heartbeat;
+      ignoredNanos = 0;
+    } else if (heartbeat.sentNanos() - before.sentNanos() > 0) {
+      ignored = heartbeat;
+      long longestGapNanos = 2 * node.settings().heartbeatInterval().toNanos();
+      ignoredNanos += Math.min(heartbeat.sentNanos() - before.sentNanos(), longestGapNanos);
+    }
+    long timeoutNanos =
+        Math.max(heartbeat.electionTimeoutNanos(), node.settings().electionTimeoutNanos());
+    if (ignoredNanos >= OFFICE_TIMEOUTS * timeoutNanos) {
+      followedTerm = heartbeat.term();
+    }
   }
 
   /** Returns the voters of this member's configuration, and of those in newer logs. */
@@ -115,7 +187,16 @@ public final class CopiedDisk {
       node.send(from, ownEnd(true));
     } else if (isInDoubt) {
       ends.put(from, end);
-      terms.putIfAbsent(from, end.term());
+      onReply(from, end.term());
+    }
+  }
+
+  /**
+   * Notes the term in a reply to this run. Peers that lack {@link Feature#LOG_ENDS} give it too.
+   */
+  public void onReply(NodeId from, long term) {
+    if (isInDoubt) {
+      terms.putIfAbsent(from, term);
     }
   }
 
@@ -143,12 +224,16 @@ public final class CopiedDisk {
     }
     Set<NodeId> silent = otherVoters();
     silent.removeAll(ends.keySet());
+    List<NodeId> older =
+        silent.stream().filter(voter -> node.isKnownToLack(voter, Feature.LOG_ENDS)).toList();
+    older.forEach(silent::remove);
     return "the data directory of this member is a copy, and may lack confirmed writes. So it votes"
         + " only when all other voters have answered, and only for the newest log"
         + (silent.isEmpty() ? "" : ": start " + silent)
+        + (older.isEmpty() ? "" : (silent.isEmpty() ? ":" : ", and") + " upgrade " + older)
         + ". Only if this member has not run on another directory since the copy was made, you may"
-        + " instead delete "
+        + " instead stop this process, delete "
         + origin.markers()
-        + " and restart this process";
+        + ", and start it again";
   }
 }

@@ -268,7 +268,8 @@ public final class ElectionChecks {
         && believable
         && !dropped
         && message.term() == state.term()
-        && !isUnable(node)) {
+        && !isUnable(node)
+        && !ignoresAsCopy(node, envelope.header().from())) {
       invariants.check(
           node.kind() == RaftStatus.Role.FOLLOWER,
           "I26 a member that hears the leader follows it",
@@ -318,6 +319,11 @@ public final class ElectionChecks {
       return "I26 a pre-vote changes nothing";
     }
     return w.sticky ? "conduct: a vote request refused for stickiness changes nothing" : null;
+  }
+
+  /** A member whose files are copies ignores a leader that may be deposed. */
+  private static boolean ignoresAsCopy(SimulatedMember node, NodeId leader) {
+    return node.disk().isCopy() && !leader.equals(node.status().leader());
   }
 
   private static boolean isUnable(SimulatedMember node) {
