@@ -121,12 +121,15 @@ class ArchiveIT {
     }
     for (RunningProgram node : nodes) {
       node.awaitOutput("HTTP at");
+      node.awaitOutput("raft init --member");
     }
+    String member = "127.0.0.1:" + ports.get(3);
+    assertThat(run(raft(), "init", "--yes", "--member", member, "--config", configuration("a", ports)))
+        .contains("formed: kv");
     send(request(ports.get(0), "/kv/greeting").PUT(HttpRequest.BodyPublishers.ofString("hello")));
     assertThat(send(request(ports.get(1), "/kv/greeting"))).isEqualTo("hello");
     assertThat(run(raft(), "get", "greeting", "--node", "127.0.0.1:" + ports.get(2)))
         .isEqualTo("hello");
-    String member = "127.0.0.1:" + ports.get(3);
     assertThat(program(raft(), "members", "--member", member).run().output())
         .contains("needs the group's secret");
     assertThat(run(raft(), "members", "--member", member, "--config", configuration("a", ports)))
