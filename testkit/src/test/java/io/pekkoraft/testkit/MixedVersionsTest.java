@@ -25,8 +25,8 @@ class MixedVersionsTest {
   private static final long FIRST = Long.getLong("raft.seed.first", 1);
   private static final long SALT = 0x5E1F;
 
-  /** A log names its epoch in its first entry, so a member without that feature gets no vote. */
-  private static final long OLDER = Feature.ALL - Feature.EPOCHS.removeFrom(Feature.ALL);
+  /** The features of 0.6.0, which is the oldest release that runs beside this one. */
+  private static final long OLDER = Feature.LOG_ENDS.removeFrom(Feature.ALL);
 
   private static final Duration LONGEST = Duration.ofSeconds(5);
 

@@ -124,7 +124,8 @@ class ArchiveIT {
       node.awaitOutput("raft init --member");
     }
     String member = "127.0.0.1:" + ports.get(3);
-    assertThat(run(raft(), "init", "--yes", "--member", member, "--config", configuration("a", ports)))
+    assertThat(
+            run(raft(), "init", "--yes", "--member", member, "--config", configuration("a", ports)))
         .contains("formed: kv");
     send(request(ports.get(0), "/kv/greeting").PUT(HttpRequest.BodyPublishers.ofString("hello")));
     assertThat(send(request(ports.get(1), "/kv/greeting"))).isEqualTo("hello");
