@@ -64,7 +64,7 @@ public final class OpenRemoting {
     }
     Config config = system.settings().config();
     check(config, System.getenv());
-    if (Tls.provider(system) instanceof SharedSecretTls tls) {
+    if (SharedSecretTls.isSelected(config) && Tls.provider(system) instanceof SharedSecretTls tls) {
       logState(tls, config);
     } else if (Tls.isEnabled(config)) {
       checkKeyStores(system, config);
