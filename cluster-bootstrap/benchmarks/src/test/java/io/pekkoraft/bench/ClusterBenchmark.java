@@ -9,6 +9,7 @@ import io.pekkoraft.largestate.LargeStateBenchmark;
 import io.pekkoraft.largestate.ManyKeysBenchmark;
 import io.pekkoraft.testing.Postgresql;
 import io.pekkoraft.testing.Waiting;
+import io.pekkoraft.transport.tls.GroupSecret;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -306,7 +306,7 @@ public final class ClusterBenchmark {
   }
 
   private String settingsWithSecret() throws IOException {
-    Path file = Files.writeString(directory("secret"), UUID.randomUUID().toString());
+    Path file = Files.writeString(directory("secret"), GroupSecret.random());
     return "include classpath(\"pekko-raft-secret.conf\")\npekko-raft.secret.file = "
         + ConfigUtil.quoteString(file.toString());
   }
