@@ -233,9 +233,10 @@ public final class NodeContext {
 
   /**
    * Returns whether both this member and the peer are known to support a feature. The answer can be
-   * outdated if the peer has just been downgraded. Heartbeats can still reach such a peer, and so
-   * can the messages that {@linkplain PeerMessage#isOfMembersOnly non-members may send too}. These
-   * messages must therefore not require any feature.
+   * outdated if the peer has just been downgraded, or runs twice. Heartbeats can still reach such a
+   * peer, and so can the messages about duplicate processes and those that {@linkplain
+   * PeerMessage#isOfMembersOnly non-members may send too}. These messages must therefore not
+   * require any feature.
    */
   public boolean isUnderstoodBy(NodeId peer, Feature feature) {
     Member member = state.configuration().member(peer);

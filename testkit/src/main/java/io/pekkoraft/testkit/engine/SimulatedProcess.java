@@ -13,6 +13,7 @@ import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
@@ -23,6 +24,7 @@ import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -143,9 +145,10 @@ public final class SimulatedProcess implements NodePorts {
     SimulatedProcess receiver = reached == null ? null : reached.process();
     return receiver == null
         || envelope.message() instanceof Heartbeat
+        || envelope.message() instanceof AboutNamesakes
         || !envelope.message().isOfMembersOnly()
-        || !node.usesFeatureWith(Feature.RESULTS, to)
-        || Feature.RESULTS.isIn(receiver.features);
+        || Arrays.stream(Feature.values())
+            .allMatch(used -> used.isIn(receiver.features) || !node.usesFeatureWith(used, to));
   }
 
   @Override
