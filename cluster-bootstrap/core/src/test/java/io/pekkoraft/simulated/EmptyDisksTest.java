@@ -164,6 +164,49 @@ class EmptyDisksTest {
   }
 
   @Test
+  void a_new_group_waits_for_the_volumes_unless_most_of_its_founders_have_theirs() {
+    try (ApplicationCluster cluster = kit().start()) {
+      init(cluster);
+      FOUNDERS.forEach(name -> awaitVoter(cluster, name));
+      Map<String, Disk.Copy> volumes = new LinkedHashMap<>();
+      FOUNDERS.forEach(cluster::crash);
+      for (String name : List.of("b", "c")) {
+        cluster.machine(name).disk().settle();
+        volumes.put(name, cluster.machine(name).disk().copy());
+        cluster.machine(name).disk().wipe();
+      }
+      groups.clear(); // so no member learns that these directories replace others
+      groups.put("later", List.of());
+      groups.put("pair", List.of("a", "b"));
+      FOUNDERS.forEach(cluster::start);
+      assertWaits(cluster, "later", "b", "c");
+      assertWaits(cluster, "pair", "b");
+
+      cluster.crash("b");
+      cluster.machine("b").disk().putBack(Objects.requireNonNull(volumes.get("b")));
+      cluster.start("b");
+      FOUNDERS.forEach(name -> epoch(cluster, name, "later"));
+      epoch(cluster, "b", "pair");
+    }
+  }
+
+  @Test
+  void a_directory_that_any_group_has_readmitted_follows_one_founder_into_a_new_group() {
+    groups.clear();
+    groups.put("main", FOUNDERS);
+    try (ApplicationCluster cluster = kit().start()) {
+      init(cluster);
+      FOUNDERS.forEach(name -> awaitVoter(cluster, name));
+      restartEmpty(cluster, List.of("b"));
+      awaitVoter(cluster, "b");
+      add(cluster, "pair", "b", "c");
+      add(cluster, "lone", "b");
+      epoch(cluster, "b", "pair");
+      assertWaits(cluster, "lone", "b");
+    }
+  }
+
+  @Test
   void one_init_is_enough_for_groups_with_named_founders_and_for_later_groups() {
     groups.clear();
     groups.put("pair", List.of("a", "b"));

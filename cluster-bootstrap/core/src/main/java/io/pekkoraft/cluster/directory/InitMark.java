@@ -37,6 +37,11 @@ public final class InitMark {
     /** The directory began empty or was restored, so any group may have existed before. */
     NEW,
     /**
+     * An existing group has admitted the directory as a voter. So it does not just stand in for a
+     * volume that was not mounted, but it shows nothing about the other groups.
+     */
+    ADMITTED,
+    /**
      * The directory has become a member of a group that runs on all processes. The deployment has
      * thus outlived any disk that this one replaces, and so have its other such groups. A group on
      * a part of the processes may have been lost with that disk.
@@ -104,7 +109,12 @@ public final class InitMark {
 
   /** Whether a group that the directory lacks may have existed, and have been lost. */
   public boolean mayHaveLost(boolean isOnAllProcesses) {
-    return isOnAllProcesses ? state == State.NEW : !isInitialized();
+    return isOnAllProcesses ? state.compareTo(State.MEMBER) < 0 : !isInitialized();
+  }
+
+  /** Whether the directory may be a temporary one, in place of a volume that was not mounted. */
+  public boolean mayBeTemporary() {
+    return state == State.NEW;
   }
 
   public boolean isInitialized() {
@@ -131,7 +141,12 @@ public final class InitMark {
    *     the directory replaces no other
    */
   public void hasBecomeMember(boolean isNewcomer) {
-    advance(State.NEW, isNewcomer ? State.INITIALIZED : State.MEMBER);
+    advance(State.ADMITTED, isNewcomer ? State.INITIALIZED : State.MEMBER);
+  }
+
+  /** Records that any existing group has admitted the directory as a voter. Blocks. */
+  public void wasAdmitted() {
+    advance(State.NEW, State.ADMITTED);
   }
 
   private void advance(State upTo, State next) {

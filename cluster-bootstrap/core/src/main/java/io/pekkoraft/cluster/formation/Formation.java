@@ -195,7 +195,7 @@ public final class Formation {
     tell(new Permission(founders));
   }
 
-  /** Call this when {@link FormationListener#mayHaveLost} has changed. */
+  /** Call this when {@link FormationListener#mayHaveLost} or {@code mayBeTemporary} has changed. */
   public void reconsider() {
     tell(Internal.DECIDE);
   }

@@ -17,6 +17,12 @@ public interface FormationListener {
   /** Returns {@link StartFacts.Fact#MAY_HAVE_LOST}, which can end while the member waits. */
   boolean mayHaveLost();
 
+  /**
+   * Returns whether the data directory may stand in for a volume that was not mounted. That too can
+   * end while the member waits.
+   */
+  boolean mayBeTemporary();
+
   /** Called when the decision of {@link StartRule} changes, before the decision is carried out. */
   void starts(Start start);
 

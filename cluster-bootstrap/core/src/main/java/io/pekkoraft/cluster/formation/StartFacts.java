@@ -46,7 +46,10 @@ public record StartFacts(Step step, Set<Fact> facts) {
     FOREIGN_PROMISE,
     /** Memory: an operator or the application has permitted this incarnation to form the group. */
     IS_PERMITTED,
-    /** Memory: another founder is forming the group, so the group is new. */
+    /**
+     * Memory: another founder is forming the group, so the group is new. A directory that may be a
+     * temporary one needs a majority of the founders.
+     */
     IS_VOUCHED_FOR,
     /** Memory: all reachable processes were asked about the group, and have had time to answer. */
     HAS_ASKED,

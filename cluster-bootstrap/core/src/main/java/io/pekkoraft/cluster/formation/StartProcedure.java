@@ -15,10 +15,12 @@ import io.pekkoraft.cluster.formation.FormationEvent.Promised;
 import io.pekkoraft.cluster.formation.StartFacts.Fact;
 import io.pekkoraft.log.NodeId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,10 @@ final class StartProcedure {
   private final TimerScheduler<Command> timers;
   private final Predicate<Proposal> mayRun;
   private final Map<NodeId, Statement> heard = new HashMap<>();
+
+  /** The other founders that are forming the group together with this member. */
+  private final Set<NodeId> forming = new HashSet<>();
+
   private List<String> waitingFor = List.of();
 
   /** The input of {@link StartRule}. Facts are added as messages arrive. */
@@ -96,12 +102,11 @@ final class StartProcedure {
       heard.put(from, statement);
     }
     facts = facts.with(Fact.WAS_TOLD, statement.tellsOfGroup(settings.identity()));
-    facts =
-        facts.with(
-            Fact.IS_VOUCHED_FOR,
-            listed
-                && statement.list().agreesWith(founders)
-                && statement.vouchesFor(settings.identity()));
+    if (listed
+        && statement.list().agreesWith(founders)
+        && statement.vouchesFor(settings.identity())) {
+      forming.add(from);
+    }
     boolean mayAnswer = state.step() != FormationState.Step.NEW || isForming(state);
     if (statement.question() && !phase.isLeftBehind() && mayAnswer) {
       sender.answer(statement, founders, state);
@@ -126,8 +131,12 @@ final class StartProcedure {
   }
 
   private Start rule(FormationState state) {
+    int needed = listener.mayBeTemporary() ? founders(state).entries().size() / 2 + 1 : 1;
     return StartRule.decide(
-        facts.with(state, settings.identity()).with(Fact.MAY_HAVE_LOST, listener.mayHaveLost()));
+        facts
+            .with(state, settings.identity())
+            .with(Fact.MAY_HAVE_LOST, listener.mayHaveLost())
+            .with(Fact.IS_VOUCHED_FOR, forming.size() >= needed));
   }
 
   private boolean isForming(FormationState state) {

@@ -35,6 +35,10 @@ import org.apache.pekko.annotation.InternalApi;
  * alone form nothing. This assumes that no message outlasts a whole formation and the loss of all
  * founders' disks.
  *
+ * <p>A new directory that no group has admitted may stand in for a volume that was not mounted. It
+ * follows only when a majority of the founders are forming the group. So the first majority to
+ * begin has no such directory, and the group keeps that majority when the volumes return.
+ *
  * <p><b>On loopback and with {@code auto-init}</b>, an empty directory is taken for a first start.
  * The rule then only looks for evidence of an earlier group: in the data directory, among the
  * backups, and by asking the reachable processes. A founder that finds evidence never promises, so

@@ -103,6 +103,11 @@ final class FormationHandler implements FormationListener {
   }
 
   @Override
+  public boolean mayBeTemporary() {
+    return here.init().mayBeTemporary();
+  }
+
+  @Override
   public void starts(Start start) {
     membership.starts(start);
   }
@@ -155,12 +160,11 @@ final class FormationHandler implements FormationListener {
     String init = "raft init --member " + here.address().substring(here.address().indexOf('@') + 1);
     String backup = membership.earlierBackup();
     return backup.isEmpty()
-        ? ". If the group is new, form it once with "
-            + init
-            + ". If it has existed, check that its members run and that their volumes are mounted"
-            + " (here at "
+        ? ". Check that its members run and that their volumes are mounted (here at "
             + Objects.requireNonNull(here.configuration().dataDirectory())
-            + "), or restore a backup"
+            + "). Then, if the group is new, form it once with "
+            + init
+            + ". If it has existed, restore a backup"
         : ". It is not formed by itself, because there is a backup of an earlier one: "
             + backup
             + ". Check that the members' volumes are mounted, or restore the backups. To begin"
@@ -270,24 +274,33 @@ final class FormationHandler implements FormationListener {
     }
   }
 
-  /**
-   * A group that was restored or recovered shows nothing about the others, because they may have
-   * been left out. Its terms give it away.
-   */
   private void updateInitMark() {
     RaftGroup run = lifecycle.state().run();
-    if (run == null || !membership.isAsConfigured() || !here.init().mayHaveLost(true)) {
+    if (run == null || !here.init().mayHaveLost(true)) {
       return;
     }
     var unused =
         run.status()
             .thenAcceptAsync(
                 own -> {
-                  if (hasReadLog(own) && own.term() < GroupIdentity.TERMS) {
-                    lifecycle.unlessStopped(() -> here.init().hasBecomeMember(isNewcomer));
+                  if (hasReadLog(own)) {
+                    lifecycle.unlessStopped(() -> recordMembership(own));
                   }
                 },
                 here.mayBlock());
+  }
+
+  /**
+   * A group that was restored or recovered shows nothing about the others, because they may have
+   * been left out. Its terms give it away.
+   */
+  private void recordMembership(RaftStatus own) {
+    if (membership.isAsConfigured() && own.term() < GroupIdentity.TERMS) {
+      here.init().hasBecomeMember(isNewcomer);
+    } else if ((isNewcomer || isRejoining())
+        && own.configuration().isVoter(membership.identity().node())) {
+      here.init().wasAdmitted();
+    }
   }
 
   private static boolean hasReadLog(RaftStatus own) {
