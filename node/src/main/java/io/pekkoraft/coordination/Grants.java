@@ -83,7 +83,7 @@ public final class Grants {
     this.settings = settings;
     this.table = table;
     this.startedNanos = startedNanos;
-    this.earlierEpoch = new EarlierLeases(0, startedNanos, table.get());
+    this.earlierEpoch = new EarlierLeases(0, startedNanos, 0, table.get());
     this.moves = new Rebalancing(settings.rebalanceAfterNanos());
   }
 
@@ -122,7 +122,7 @@ public final class Grants {
     sinceNanos = predecessor ? startedNanos : fresh.electedNanos();
     othersMayOutlive = predecessor || fresh.byTransfer();
     earlierLeasesNanos = Math.max(settings.electionTimeoutNanos(), fresh.earlierLeasesNanos());
-    earlierEpoch = new EarlierLeases(term, sinceNanos, table.get());
+    earlierEpoch = new EarlierLeases(term, sinceNanos, settings.graceNanos(), table.get());
     if (predecessor) {
       decisions.awaitAllBefore(term);
     }
@@ -358,9 +358,9 @@ public final class Grants {
     if (decisions.awaitsAllBefore()) {
       return proposals;
     }
-    Assign placeholder = earlierEpoch.placeholder(view, decisions, nowNanos);
-    if (placeholder != null) {
-      propose(placeholder, null, proposals);
+    Assign progress = earlierEpoch.progress(view, decisions, nowNanos);
+    if (progress != null) {
+      propose(progress, null, proposals);
     }
     List<KnownSession> hosts = new ArrayList<>(sessions.values());
     Collections.rotate(hosts, hostChoice);
@@ -414,7 +414,7 @@ public final class Grants {
       if (isLive(session, nowNanos) && !decisions.isWithheld(session.id)) {
         for (Acquisition asked : session.wishes().acquiring()) {
           if (asked.name().equals(name)
-              && earlierEpoch.areOver(asked.timeToLiveNanos(), table.get(), nowNanos)) {
+              && earlierEpoch.areOver(asked.timeToLiveNanos(), nowNanos)) {
             return new Assign(
                 name, expectedToken, session.id, asked.owner(), asked.timeToLiveNanos());
           }

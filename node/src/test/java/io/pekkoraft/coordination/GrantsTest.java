@@ -19,6 +19,7 @@ import io.pekkoraft.log.GroupIdentity;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -307,18 +308,42 @@ class GrantsTest {
     assertThat(world.holder("singleton")).isEqualTo(b.id());
     world.run(GRACE + 400, b);
     assertThat(world.holder("lost")).isEqualTo(b.id());
-    assertThat(world.table.view().entries()).allMatch(entry -> entry.holder().equals(b.id()));
+    assertThat(world.table.view().heldBy(a.id())).isEmpty();
+  }
+
+  /** In the second case the first leader has written nothing, or the first election has failed. */
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 2", "1, 2"})
+  void a_new_epoch_without_leases_lets_a_request_wait_for_its_own_time_to_live(
+      int firstTerm, int laterTerm) {
+    world.lead(GroupIdentity.TERMS + firstTerm);
+    b.acquire("lost", "me", nanos(3_000), nanos(world.now));
+    world.run(1_100, b);
+    if (laterTerm != firstTerm) {
+      world.lead(GroupIdentity.TERMS + laterTerm);
+    }
+
+    world.run(1_800, b);
+    assertThat(world.holder("lost")).isNull();
+    world.run(GRACE + 400, b);
+    assertThat(world.holder("lost")).isEqualTo(b.id());
   }
 
   @Test
-  void a_new_epoch_without_leases_lets_a_request_wait_for_its_own_time_to_live() {
+  void a_later_leader_does_not_repeat_the_wait_but_a_later_epoch_does() {
     world.lead(GroupIdentity.TERMS + 1);
-    b.acquire("lost", "me", nanos(3_000), nanos(world.now));
+    world.run(10_000, b);
+    world.lead(GroupIdentity.TERMS + 2);
+    b.acquire("first", "me", nanos(3_000), nanos(world.now));
+    world.run(200, b);
+    assertThat(world.holder("first")).isEqualTo(b.id());
 
+    world.lead(2 * GroupIdentity.TERMS + 2);
+    b.acquire("second", "me", nanos(1_000), nanos(world.now));
     world.run(2_900, b);
-    assertThat(world.holder("lost")).isNull();
+    assertThat(world.holder("second")).isNull();
     world.run(GRACE + 200, b);
-    assertThat(world.holder("lost")).isEqualTo(b.id());
+    assertThat(world.holder("second")).isEqualTo(b.id());
   }
 
   @Test
