@@ -37,7 +37,7 @@ class ClerkTest {
         });
   }
 
-  @RaftTest(stateMachine = Inventory.class, seeds = 3, strict = true)
+  @RaftTest(stateMachine = Inventory.class, seeds = 3)
   void a_reservation_survives_the_loss_of_the_leader(Cluster cluster) {
     String leader = cluster.awaitLeader();
     cluster.elapse(100); // the followers learn who leads

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class InventoryTest {
-  @RaftTest(stateMachine = Inventory.class, seeds = 20, strict = true)
+  @RaftTest(stateMachine = Inventory.class, seeds = 20)
   void no_item_is_sold_twice(Cluster cluster) {
     TypedClient<String, String> shop =
         cluster.client(command -> command.getBytes(UTF_8), b -> new String(b, UTF_8));
@@ -35,7 +35,7 @@ class InventoryTest {
     assertThat(shop.call(next, "reserve lamp cid")).isEqualTo("refused");
   }
 
-  @RaftTest(stateMachine = Inventory.class, strict = true)
+  @RaftTest(stateMachine = Inventory.class)
   void at_most_one_customer_gets_the_item_in_any_message_order(Cluster cluster) {
     TypedClient<String, String> shop =
         cluster.client(command -> command.getBytes(UTF_8), b -> new String(b, UTF_8));
@@ -83,7 +83,7 @@ class InventoryTest {
     assertThatThrownBy(() -> Determinism.check(Hourly::new, COMMANDS))
         .isInstanceOf(DeterminismViolation.class)
         .hasMessageContaining("command 1 of 2, \"reserve lamp ann\"");
-    Cluster cluster = RaftTestKit.of(Hourly::new).strict().start();
+    Cluster cluster = RaftTestKit.of(Hourly::new).start();
     String leader = cluster.awaitLeader();
     assertThatThrownBy(
             () -> {

@@ -17,7 +17,7 @@ class InvoicesFaultsTest {
   private final List<Integer> confirmed = new ArrayList<>();
   private int orders;
 
-  final ApplicationTestKit kit = ApplicationTestKit.of(this::orderEverySecond).strict();
+  final ApplicationTestKit kit = ApplicationTestKit.of(this::orderEverySecond);
 
   private void orderEverySecond(ActorSystem<?> system) {
     Invoices.init(system);

@@ -10,7 +10,7 @@ import java.time.Duration;
 /** Asks the event-sourced singleton on three simulated processes. */
 class InvoicesTest {
   // docs: begin power
-  final ApplicationTestKit kit = ApplicationTestKit.of(Invoices::init).strict();
+  final ApplicationTestKit kit = ApplicationTestKit.of(Invoices::init);
 
   @ApplicationTest(seeds = 2)
   void the_numbers_survive_a_power_loss_of_all_machines(ApplicationCluster cluster) {

@@ -37,7 +37,7 @@ class LateGrantTest {
     cluster.elapse(10); // the three other followers grant their pre-votes
   }
 
-  @RaftTest(members = 5, strict = true)
+  @RaftTest(members = 5)
   void grants_that_arrive_after_a_heartbeat_start_no_election(Cluster cluster) {
     heartbeats.release();
     grants.releaseAll();
@@ -48,7 +48,7 @@ class LateGrantTest {
   // docs: end
 
   // docs: begin orders
-  @RaftTest(members = 5, strict = true)
+  @RaftTest(members = 5)
   void an_election_needs_two_grants_before_the_heartbeat(Cluster cluster) {
     List<String> steps = cluster.inEveryOrder(heartbeats, grants).run();
 

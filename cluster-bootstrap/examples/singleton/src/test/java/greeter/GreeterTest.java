@@ -26,7 +26,7 @@ class GreeterTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   final ApplicationTestKit kit =
-      ApplicationTestKit.ofGuardian(node -> Behaviors.setup(GreeterTest::start)).strict();
+      ApplicationTestKit.ofGuardian(node -> Behaviors.setup(GreeterTest::start));
 
   @ApplicationTest(seeds = 1)
   void all_nodes_reach_one_newer_instance_after_faults(ApplicationCluster cluster) {

@@ -9,7 +9,7 @@ import theater.Seats.GetOwner;
 import theater.Seats.Reserve;
 
 class SeatsTest {
-  @RaftTest(replicated = Seats.class, seeds = 20, strict = true)
+  @RaftTest(replicated = Seats.class, seeds = 20)
   void a_broken_network_does_not_sell_a_seat_twice(Cluster cluster) {
     String oldLeader = cluster.awaitLeader();
     assertEquals("ann", cluster.ask(oldLeader, new Reserve("1", "ann")));

@@ -28,7 +28,7 @@ class TheaterTest {
   private final List<Ticket> tickets = new ArrayList<>();
   private int customers;
 
-  final ApplicationTestKit kit = ApplicationTestKit.of(this::main).strict();
+  final ApplicationTestKit kit = ApplicationTestKit.of(this::main);
 
   /** Starts the seats as {@link Main} does. A timer takes the place of the keyboard. */
   private void main(ActorSystem<?> system) {

@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  * itself.
  *
  * <pre>{@code
- * Cluster cluster = RaftTestKit.of(Counter::new).strict().start();
+ * Cluster cluster = RaftTestKit.of(Counter::new).start();
  * String leader = cluster.awaitLeader();
  * cluster.call(leader, new byte[0]);
  *
@@ -924,8 +924,8 @@ public final class Cluster extends MessagesInHand {
   }
 
   /**
-   * From now on, an error of the application does not fail a {@link RaftTestKit#strict strict} test
-   * if the exception or one of its causes has this type.
+   * From now on, an error of the application does not fail the test if the exception or one of its
+   * causes has this type.
    *
    * @return a view of these exceptions. It has one for each member on which a handler has thrown
    */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * time. The members run the production code. Begin with {@link #of} and end with {@link #start}.
  *
  * <pre>{@code
- * RaftTestKit kit = RaftTestKit.of(Counter::new).strict().members(5).commands(random -> new byte[0]);
+ * RaftTestKit kit = RaftTestKit.of(Counter::new).members(5).commands(random -> new byte[0]);
  * Cluster cluster = kit.seed(17).start();
  * cluster.faults(Duration.ofSeconds(30));
  * cluster.checkRecovery();
@@ -80,7 +80,7 @@ public final class RaftTestKit {
   private long seed = 1;
   private String replay = "";
   private NodeSettings settings = SETTINGS;
-  private boolean strict;
+  private boolean strict = true;
   private double drift;
   private Map<String, Double> clocks = Map.of();
   private @Nullable Function<? super StateMachine, ?> view;
@@ -165,18 +165,9 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy whose tests overlook less. Use it for every new test.
-   *
-   * <ul>
-   *   <li>An error of the application fails the test: an exception from a handler that is no
-   *       refusal, a command, query or reply that cannot be serialized, and a last command that is
-   *       not deterministic.
-   *   <li>{@link Cluster#inEveryOrder} tries all orders of the commands that race through {@link
-   *       Cluster#ref}, and the opening of their sessions takes no part in the search.
-   * </ul>
-   *
-   * <p>{@link Cluster#expectError} allows an error. Without this option, the kit only prints what
-   * it has overlooked.
+   * Returns a copy in which an error of the application fails the test, which is the default.
+   * Errors are an exception from a handler that is no refusal, and a command, query or reply that
+   * cannot be serialized. {@link Cluster#expectError} allows an error.
    */
   public RaftTestKit strict() {
     RaftTestKit copy = copy();
@@ -184,9 +175,11 @@ public final class RaftTestKit {
     return copy;
   }
 
-  @InternalApi
-  public boolean isStrict() {
-    return strict;
+  /** Returns a copy that prints the errors of the application, and lets the test go on. */
+  public RaftTestKit lenient() {
+    RaftTestKit copy = copy();
+    copy.strict = false;
+    return copy;
   }
 
   /**

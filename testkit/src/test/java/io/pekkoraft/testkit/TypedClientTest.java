@@ -54,6 +54,7 @@ class TypedClientTest {
     assertThat(client.call(leader, 2)).isEqualTo("12");
 
     TypedClient<String, String> other = cluster.client(new Codecs<>(TEXT, TEXT, TEXT));
+    cluster.expectError(NumberFormatException.class);
     assertThatThrownBy(() -> other.call(leader, "three"))
         .isInstanceOf(NoSuchElementException.class)
         .hasMessageContaining("cannot read the command");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.mailbox.GeneratedActor.Feature;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,7 @@ public final class RandomPauses {
     List<String> failures = new ArrayList<>();
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> {}).processes(1).config(CONFIG).start()) {
+      cluster.expectError(NotSerializableException.class); // the messages stay in their process
       seeds.forEach(
           seed -> {
             RandomPauses run = new RandomPauses(cluster, host, seed);

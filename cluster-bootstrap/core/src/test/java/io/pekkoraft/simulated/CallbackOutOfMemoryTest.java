@@ -80,6 +80,7 @@ class CallbackOutOfMemoryTest {
 
   @Test
   void a_latch_gives_up_its_leadership_if_its_listener_runs_out_of_threads() {
+    members.cluster.expectError(OutOfMemoryError.class);
     LeaderLatch.Listener listener =
         new LeaderLatch.Listener() {
           @Override

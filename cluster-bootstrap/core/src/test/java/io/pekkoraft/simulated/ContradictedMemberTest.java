@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -64,6 +65,11 @@ final class ContradictedMemberTest {
                   })
               .config("pekko-raft.retained-log-bytes = 1 MiB")
               .toleratingLossyStates());
+
+  @BeforeEach
+  void expectDifferentResults() {
+    group.cluster.expectError(IllegalStateException.class);
+  }
 
   /** Commands other than {@link #COUNT} have an empty result, whatever the state is. */
   private class Counter implements StateMachine {
@@ -219,6 +225,7 @@ final class ContradictedMemberTest {
   @ParameterizedTest
   @ValueSource(strings = {"restart", "restart of all", "passing error", "exception", "disk of a"})
   void a_member_with_the_difference_in_its_snapshot_stays_out(String event) {
+    group.cluster.expectError(IOException.class);
     contradictC();
     lead("b");
     writeOthers(150, 10_000);

@@ -65,6 +65,7 @@ class HoldersAtStoppedMemberTest {
   @CsvSource({"false, false", "true, false", "false, true", "true, true"})
   void a_held_key_is_reported_lost_and_a_wait_for_a_lock_fails_when_the_member_stops_applying(
       boolean polls, boolean blocks) {
+    members.cluster.expectError(IllegalStateException.class);
     if (polls) {
       shared.set(
           members.cluster.names().indexOf(follower),
@@ -110,6 +111,7 @@ class HoldersAtStoppedMemberTest {
 
   @Test
   void when_applying_stops_a_holder_keeps_its_lock_if_the_waiter_uses_another_session() {
+    members.cluster.expectError(IllegalStateException.class);
     RaftHolding lock = done(follower, one -> one.lock("jobs").acquire(LIMIT));
     Structures here = machines.get(members.cluster.names().indexOf(follower)).structures;
     var unused =

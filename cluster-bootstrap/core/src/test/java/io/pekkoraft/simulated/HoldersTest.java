@@ -311,6 +311,7 @@ class HoldersTest {
 
   @Test
   void a_latch_gives_up_leadership_if_its_elected_callback_throws() {
+    cluster.expectError(AssertionError.class);
     Listener failing = new Listener("elected");
     LeaderLatch first = on(a, one -> one.latch("elected", failing));
     cluster.await("a is elected", LIMIT, () -> !failing.told().isEmpty());

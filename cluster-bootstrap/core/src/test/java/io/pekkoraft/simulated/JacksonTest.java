@@ -22,6 +22,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.NotSerializableException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -168,6 +169,7 @@ final class JacksonTest {
 
   @Test
   void an_unreadable_command_is_rejected_by_the_client_and_does_not_break_replay() {
+    group.cluster.expectError(IOException.class);
     long before = sum();
     assertThat(why(propose(new Unreadable(1, 2)))).isInstanceOf(Outcome.Rejected.class);
     assertThat(proposeUnchecked(new Unreadable(1, 2))).isInstanceOf(Outcome.Committed.class);
@@ -178,6 +180,7 @@ final class JacksonTest {
 
   @Test
   void the_caller_learns_that_a_command_was_applied_even_if_its_answer_has_no_binding() {
+    group.cluster.expectError(NotSerializableException.class);
     long before = sum();
     assertThat(why(propose(new Add(7, false))))
         .isInstanceOfSatisfying(
@@ -188,6 +191,7 @@ final class JacksonTest {
 
   @Test
   void a_read_whose_query_or_answer_cannot_be_serialized_is_rejected() {
+    group.cluster.expectError(IOException.class);
     long before = sum();
     assertThat(why(read("a", new Add(0, false)))).isInstanceOf(Outcome.Rejected.class);
     assertThat(why(read("a", new Unreadable("3", 10)))).isInstanceOf(Outcome.Rejected.class);
@@ -197,6 +201,7 @@ final class JacksonTest {
 
   @Test
   void a_command_without_a_binding_is_rejected_at_once() {
+    group.cluster.expectError(NotSerializableException.class);
     assertThat(why(propose(new Unbound(1)))).isInstanceOf(Outcome.Rejected.class);
   }
 
@@ -208,6 +213,7 @@ final class JacksonTest {
 
   @Test
   void a_member_stops_applying_if_a_missing_library_makes_a_command_unreadable() {
+    group.cluster.expectError(NoClassDefFoundError.class);
     NeedsLibrary command = new NeedsLibrary(5);
     NeedsLibrary.IS_MISSING.set(true);
     try {

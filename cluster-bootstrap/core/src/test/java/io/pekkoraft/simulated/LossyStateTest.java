@@ -132,6 +132,7 @@ final class LossyStateTest {
   @Test
   void a_restored_member_detects_its_divergence_before_it_answers_as_the_leader() {
     try (ThreeMembers group = asInProduction("")) {
+      group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
       String leader = leader(group);
       assertThat(ask(group, leader, new Serve())).isEqualTo("zoe");
@@ -143,6 +144,7 @@ final class LossyStateTest {
   @Test
   void followers_compare_their_results_with_those_of_a_restored_leader() {
     try (ThreeMembers group = asInProduction("pekko-raft.sleep.after = 1 ms")) {
+      group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
       transfer(group, restored);
       assertThat(group.cluster.others(restored))
@@ -159,6 +161,7 @@ final class LossyStateTest {
   @Test
   void a_diverged_follower_returns_the_replies_of_the_leader() {
     try (ThreeMembers group = asInProduction("")) {
+      group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
       ask(group, leader(group), new Serve());
       group.cluster.elapse(Duration.ofMillis(300));
@@ -275,6 +278,7 @@ final class LossyStateTest {
   @ValueSource(strings = {"", "pekko-raft.sleep.after = 1 ms"})
   void an_outvoted_follower_neither_leads_nor_answers_reads(String config) {
     try (ThreeMembers group = asInProduction(config)) {
+      group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
       ask(group, leader(group), new Serve());
       group.cluster.elapse(Duration.ofMillis(500));
@@ -298,6 +302,7 @@ final class LossyStateTest {
   @Test
   void an_outvoted_leader_hands_over_its_leadership() {
     try (ThreeMembers group = asInProduction("")) {
+      group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
       transfer(group, restored);
       ask(group, restored, new Serve());
@@ -311,6 +316,7 @@ final class LossyStateTest {
   @Test
   void an_outvoted_member_with_the_longest_log_passes_the_log_on_and_returns_no_wrong_reply() {
     try (ThreeMembers group = asInProduction("")) {
+      group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
       String leader = leader(group);
       ask(group, leader, new Serve());
@@ -352,6 +358,7 @@ final class LossyStateTest {
                 PekkoRaft.get(system)
                     .start(ThreeMembers.GROUP, new Picker(started.getAndIncrement())));
     try (ThreeMembers group = new ThreeMembers(pickers.toleratingLossyStates())) {
+      group.cluster.expectError(IllegalStateException.class);
       group.ask("a", member -> member.propose(new byte[] {1, 1, 2}, ThreeMembers.TIMEOUT));
       group.cluster.elapse(Duration.ofSeconds(1));
       assertOutvoted(group, "c");

@@ -18,6 +18,7 @@ import io.pekkoraft.simulated.Ledger.Sum;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -234,6 +235,10 @@ final class ReplicatedActorTest {
 
   @Test
   void an_invalid_request_fails_without_affecting_other_requests() {
+    cluster.expectError(IllegalArgumentException.class);
+    cluster.expectError(NullPointerException.class);
+    cluster.expectError(NotSerializableException.class);
+    cluster.expectError(IndexOutOfBoundsException.class);
     ActorRef<ReplicatedRequest<Amounts>> actor = inOrder("a");
     List<StatusReply<?>> refused =
         List.of(

@@ -19,6 +19,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.Readiness;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Replicated;
@@ -277,6 +278,8 @@ final class ReplicatedStateTest {
 
   @Test
   void an_invalid_command_is_rejected_without_affecting_other_commands() {
+    shared.cluster.expectError(IllegalArgumentException.class);
+    shared.cluster.expectError(IndexOutOfBoundsException.class);
     long before = shared.ask("a", new Add(1));
     Map<Command<?>, String> mistakes =
         Map.of(
@@ -298,6 +301,8 @@ final class ReplicatedStateTest {
 
   @Test
   void a_command_is_indeterminate_if_its_handler_has_a_bug() {
+    shared.cluster.expectError(NullPointerException.class);
+    shared.cluster.expectError(IndexOutOfBoundsException.class);
     long before = shared.sum();
     Map.of("null", "returned null", "null reply", "Done.done()", "bug", "IndexOutOfBounds")
         .forEach(
@@ -445,6 +450,7 @@ final class ReplicatedStateTest {
   @Test
   void a_log_written_by_the_byte_api_is_not_mistaken_for_an_empty_state() {
     try (Processes group = new Processes()) {
+      group.cluster.expectError(IllegalStateException.class);
       String leader = group.leader();
       group.call(leader, ref -> ref.client().propose(new byte[0], LIMIT));
       assertThat(group.thrown(leader, ref -> ref.state(ReadConsistency.local())))
@@ -577,6 +583,7 @@ final class ReplicatedStateTest {
                 .toleratingLossyStates()
                 .config(Ledger.BINDING))) {
       ApplicationCluster cluster = group.cluster;
+      cluster.expectError(ClassCastException.class);
       String leader = Objects.requireNonNull(group.status("a").leader()).value();
       String follower = cluster.others(leader).get(0);
       var ref = Objects.requireNonNull(refs.get(cluster.system(leader)));
@@ -625,6 +632,7 @@ final class ReplicatedStateTest {
 
   @Test
   void the_error_for_an_unserializable_reply_says_that_the_command_was_applied() {
+    shared.cluster.expectError(IOException.class);
     long before = shared.sum();
     RaftRequestException unbound = shared.failure("a", new Misbehave("unbound reply"));
     assertThat(unbound).hasMessageContainingAll("was applied", "serialization-bindings");
@@ -669,6 +677,8 @@ final class ReplicatedStateTest {
   @Test
   void the_comparison_of_replies_ignores_element_order_and_exception_messages() {
     try (Processes group = new Processes()) {
+      group.cluster.expectError(IllegalStateException.class);
+      group.cluster.expectError(NoClassDefFoundError.class);
       group.ask("a", new Ledger.Shuffled());
       group.failure("a", new Misbehave("own message"));
       group.cluster.elapse(Duration.ofSeconds(2));
@@ -686,6 +696,7 @@ final class ReplicatedStateTest {
   @Test
   void members_stay_consistent_when_a_handler_is_added_with_or_without_a_new_version() {
     try (Processes group = new Processes()) {
+      group.cluster.expectError(UnreadableCommandException.class);
       group.ask("a", new Add(1));
       group.definition = new Ledger.Careless();
       for (String at : List.of("a", "b")) {

@@ -159,6 +159,9 @@ final class SerializedStatesTest {
                     .formatted(DrawnState.Stored.class.getName(), serializer));
     Parts reference = new DrawnState().emptyState();
     try (ThreeMembers group = new ThreeMembers(kit)) {
+      if (parts.stream().anyMatch(LOSSY::contains)) {
+        group.cluster.expectError(IllegalStateException.class); // the members' results differ
+      }
       for (int i = 1; i <= STEPS; i++) {
         String at = group.cluster.names().get(random.nextInt(3));
         if (i % 20 == 0) {

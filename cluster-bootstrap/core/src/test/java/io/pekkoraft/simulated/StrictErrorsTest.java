@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An error of the application fails a strict test, and any other test passes with a note. */
+/** An error of the application fails a test, and a lenient kit passes it with a note. */
 @Tag("slow")
 @Tag("pekko-internals")
 class StrictErrorsTest {
@@ -66,11 +66,10 @@ class StrictErrorsTest {
 
   private static void assertIsError(
       ApplicationTestKit kit, Consumer<ApplicationCluster> test, String error) {
-    assertThatThrownBy(() -> run(kit.strict(), test))
+    assertThatThrownBy(() -> run(kit, test))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining(error);
-    assertThat(run(kit, test.andThen(cluster -> cluster.elapse(Duration.ofSeconds(3)))))
-        .contains("overlooked", error);
+    assertThat(run(kit.lenient(), test)).contains("overlooked", error);
   }
 
   private static ActorRef<Object> spawn(ApplicationCluster cluster, Behavior<Object> behavior) {
@@ -99,10 +98,9 @@ class StrictErrorsTest {
   })
   void a_last_command_that_nobody_waits_for_is_checked_in_a_group(String line, String error) {
     Consumer<Cluster> test = cluster -> cluster.ref("a", new Diary()).ask(new Write(line));
-    assertThatThrownBy(() -> run(DIARY.strict(), test))
+    assertThatThrownBy(() -> run(DIARY, test))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining(error);
-    assertThat(run(DIARY, test)).contains("overlooked", "the last command");
   }
 
   @ParameterizedTest
@@ -127,17 +125,16 @@ class StrictErrorsTest {
           cluster.ask(leader, new Write("random"));
           cluster.crash(leader);
         };
-    assertThatThrownBy(() -> run(DIARY.strict(), test)).hasMessageContaining("the state of");
-    assertThat(run(DIARY, test)).contains("the last command");
+    assertThatThrownBy(() -> run(DIARY, test)).hasMessageContaining("the state of");
   }
 
   @Test
   void catching_the_failure_does_not_hide_an_error() {
     Consumer<Cluster> test =
         cluster -> assertThatThrownBy(() -> cluster.read("a", new FirstLine()));
-    assertThatThrownBy(() -> run(DIARY.strict(), test))
+    assertThatThrownBy(() -> run(DIARY, test))
         .hasMessageContaining("expectError(IndexOutOfBoundsException.class)");
-    assertThat(run(DIARY, test)).contains("FirstLine threw");
+    assertThat(run(DIARY.lenient(), test)).contains("FirstLine threw");
   }
 
   @RaftTest(replicated = Diary.class, strict = true)
@@ -163,11 +160,11 @@ class StrictErrorsTest {
             cluster.elapse(SECOND);
           };
       if (strict) {
-        assertThatThrownBy(() -> run(fresh.withSingleton().strict(), test))
+        assertThatThrownBy(() -> run(fresh.withSingleton(), test))
             .hasMessageContaining("an exception has stopped the actor")
             .hasCauseInstanceOf(NullPointerException.class);
       } else {
-        assertThat(run(fresh.withSingleton(), test)).contains("NullPointerException");
+        assertThat(run(fresh.withSingleton().lenient(), test)).contains("NullPointerException");
       }
     }
   }
@@ -238,7 +235,7 @@ class StrictErrorsTest {
               return restarts;
             });
     run(
-        PLAIN.strict(),
+        PLAIN,
         cluster -> {
           ActorRef<Object> actor = spawn(cluster, parentOfClassic);
           actor.tell(THROW);
@@ -251,12 +248,12 @@ class StrictErrorsTest {
 
   @Test
   void an_error_fails_a_test_without_an_extension_when_its_cluster_closes() {
-    ApplicationCluster cluster = PLAIN.strict().start();
+    ApplicationCluster cluster = PLAIN.start();
     spawn(cluster, application.reader()).tell(THROW);
     assertThatThrownBy(cluster::close).hasCauseInstanceOf(NullPointerException.class);
     assertThat(cluster.isRunning("a")).isFalse();
 
-    try (ApplicationCluster expecting = PLAIN.strict().start()) {
+    try (ApplicationCluster expecting = PLAIN.start()) {
       List<NullPointerException> errors = expecting.expectError(NullPointerException.class);
       spawn(expecting, parentOf(application.reader())).tell(THROW);
       expecting.await("the error", SECOND, () -> !errors.isEmpty());
@@ -266,7 +263,7 @@ class StrictErrorsTest {
   // --- messages
 
   @ParameterizedTest
-  @CsvSource({"true, true", "true, false", "false, false"})
+  @CsvSource({"true, true", "true, false", "false, true"})
   void a_message_without_a_serializer_is_an_error_wherever_the_singleton_runs(
       boolean strict, boolean fromHost) {
     Consumer<ApplicationCluster> test =
@@ -276,10 +273,11 @@ class StrictErrorsTest {
           cluster.elapse(SECOND);
         };
     if (strict) {
-      assertThatThrownBy(() -> run(application.withSingleton().strict(), test))
+      assertThatThrownBy(() -> run(application.withSingleton().lenient().strict(), test))
           .hasMessageContaining("Unbound cannot be serialized");
     } else {
-      assertThat(run(application.withSingleton(), test)).contains("Unbound cannot be serialized");
+      assertThat(run(application.withSingleton().lenient(), test))
+          .contains("Unbound cannot be serialized");
     }
   }
 
@@ -290,16 +288,13 @@ class StrictErrorsTest {
         cluster -> {
           ActorRef<Object> ofB = spawn(cluster, application.reader());
           cluster.isolate("b");
-          if (!cluster.world().oversights().isStrict()) {
-            cluster.elapse(SECOND); // only a strict kit gives a new actor its mailbox at once
-          }
           cluster.machine("a").run(() -> ofB.tell(new Note("around")));
         },
         "went around the network");
 
     application.received.clear();
     run(
-        PLAIN.strict(),
+        PLAIN,
         cluster -> {
           ActorRef<Object> ofB = spawn(cluster, application.reader());
           String path = ActorRefResolver.get(cluster.system("b")).toSerializationFormat(ofB);

@@ -87,7 +87,7 @@ class StrictOrdersTest {
 
   @Test
   void the_message_from_the_host_of_a_singleton_takes_part() {
-    assertThat(search(ApplicationTestKit::strict, StrictOrdersTest::oneNoteEach))
+    assertThat(search(kit -> kit, StrictOrdersTest::oneNoteEach))
         .isEqualTo("passed in all 6 orders");
     assertThat(seen).hasSize(6);
   }
@@ -96,7 +96,7 @@ class StrictOrdersTest {
   void messages_that_wait_in_proxies_take_part_and_the_later_ones_of_the_test_do_not_count() {
     String summary =
         search(
-            ApplicationTestKit::strict,
+            kit -> kit,
             (application, cluster) -> {
               cluster.hold(Note.class);
               oneNoteEach(application, cluster);
@@ -116,7 +116,7 @@ class StrictOrdersTest {
   void the_summary_names_a_message_that_the_application_sends_too_late_for_the_search() {
     String summary =
         search(
-            ApplicationTestKit::strict,
+            kit -> kit,
             (application, cluster) -> {
               application.tell(cluster, "a", new Note("early"));
               Runnable slow = () -> application.proxy(cluster.system("b")).tell(new Note("late"));
@@ -133,17 +133,16 @@ class StrictOrdersTest {
   }
 
   @Test
-  void without_the_option_the_summary_names_the_message_from_the_host() {
-    assertThat(search(kit -> kit, StrictOrdersTest::oneNoteEach))
-        .startsWith("passed in 2 orders; there may be more")
-        .containsPattern("could not reorder Note to /user/.*reader.* in a");
+  void a_lenient_kit_tries_the_same_orders() {
+    assertThat(search(ApplicationTestKit::lenient, StrictOrdersTest::oneNoteEach))
+        .isEqualTo("passed in all 6 orders");
   }
 
   @Test
   void the_summary_names_local_messages_and_the_replies_to_local_asks() {
     String summary =
         search(
-            ApplicationTestKit::strict,
+            kit -> kit,
             (application, cluster) -> {
               application.tell(cluster, "a", new Note("held"));
               cluster.on(
@@ -165,7 +164,7 @@ class StrictOrdersTest {
     List<String> hosts = new ArrayList<>();
     for (int seed = 1; seed <= 3; seed++) {
       CarelessApplication application = new CarelessApplication();
-      try (ApplicationCluster cluster = application.withSingleton().strict().seed(seed).start()) {
+      try (ApplicationCluster cluster = application.withSingleton().seed(seed).start()) {
         hosts.add(application.awaitHost(cluster));
       }
     }
@@ -184,7 +183,7 @@ class StrictOrdersTest {
   void racing_commands_take_effect_in_every_order(int members, int commands, int orders) {
     String summary =
         search(
-            DIARY.members(members).strict(),
+            DIARY.members(members),
             cluster -> {
               String leader = cluster.awaitLeader();
               send(cluster, cluster.others(leader), commands);
@@ -204,7 +203,7 @@ class StrictOrdersTest {
   void the_summary_names_a_command_through_the_leader() {
     String summary =
         search(
-            DIARY.strict(),
+            DIARY,
             cluster -> {
               String leader = cluster.awaitLeader();
               send(cluster, List.of(leader, cluster.others(leader).get(0)), 2);
@@ -215,22 +214,11 @@ class StrictOrdersTest {
 
   @Test
   void a_script_finds_its_message_whatever_command_it_names() {
-    Cluster cluster = DIARY.strict().start();
+    Cluster cluster = DIARY.start();
     String leader = cluster.awaitLeader();
     send(cluster, cluster.others(leader).subList(0, 1), 2);
     cluster.inEveryOrder().run("deliver ForwardProposal follower1->leader #2 (Write[id=a #7])");
     assertThat(cluster.await(cluster.ref(leader, new Diary()).state()).all())
         .containsExactly("line 1", "line 0");
-  }
-
-  @Test
-  void without_the_option_the_openings_of_sessions_are_still_held_and_named_as_before() {
-    Cluster cluster = DIARY.start();
-    String leader = cluster.awaitLeader();
-    cluster.awaitConverged();
-    String follower = cluster.others(leader).get(0);
-    send(cluster, List.of(follower), 2);
-    String step = "deliver ForwardProposal " + follower + "->" + leader;
-    assertThat(cluster.inEveryOrder().run("")).containsExactly(step, step + " #2");
   }
 }

@@ -247,6 +247,7 @@ final class ThrowingCodeTest {
   @ParameterizedTest
   @MethodSource("throwables")
   void a_throwing_command_can_be_skipped_even_after_a_restart(Throwable throwable) {
+    group.cluster.expectError(throwable.getClass());
     thrown = throwable;
     broken.add("poison");
     propose("poison");
@@ -273,6 +274,7 @@ final class ThrowingCodeTest {
 
   @Test
   void a_member_stops_applying_when_a_timer_callback_throws() {
+    group.cluster.expectError(TimeoutException.class);
     broken.add("timer");
     propose("start a timer");
     group.cluster.elapse(Duration.ofSeconds(1));
@@ -281,6 +283,7 @@ final class ThrowingCodeTest {
 
   @Test
   void a_member_stops_applying_when_a_session_end_callback_throws() {
+    group.cluster.expectError(TimeoutException.class);
     broken.add("sessionEnded");
     group.ask(
         "a",
@@ -295,6 +298,7 @@ final class ThrowingCodeTest {
   @ParameterizedTest
   @ValueSource(strings = {"restore", "useVersion"})
   void a_member_stops_applying_when_restoring_a_snapshot_throws(String method) {
+    group.cluster.expectError(TimeoutException.class);
     propose("something to write");
     snapshot();
     group.cluster.elapse(Duration.ofMillis(100)); // gives the member time to compact its log
@@ -307,6 +311,7 @@ final class ThrowingCodeTest {
 
   @Test
   void a_throwing_commit_fails_the_snapshot_and_a_throwing_rollback_halts_applying() {
+    group.cluster.expectError(TimeoutException.class);
     hasStore = true;
     group.restartAll();
     propose("something to write");
@@ -406,6 +411,7 @@ final class ThrowingCodeTest {
 
   @Test
   void a_singleton_whose_factory_throws_an_error_does_not_end_its_process() {
+    group.cluster.expectError(NoClassDefFoundError.class);
     thrown = new NoClassDefFoundError("Pekko treats this error as fatal");
     broken.add("factory");
     for (String at : group.cluster.names()) {
@@ -428,6 +434,7 @@ final class ThrowingCodeTest {
   @ParameterizedTest
   @MethodSource("throwables")
   void a_group_event_listener_that_throws_still_receives_later_events(Throwable throwable) {
+    group.cluster.expectError(throwable.getClass());
     thrown = throwable;
     broken.add("listener");
     List<GroupEvent> told = new ArrayList<>();

@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -89,6 +90,7 @@ class InstanceMailboxTest {
 
   @Test
   void a_mailbox_from_the_deployment_is_used_and_delivers_nothing_before_the_instance_starts() {
+    cluster.expectError(NotSerializableException.class);
     ActorRef<Object> proxy =
         startPaused(
             RaftSingletonActor.of(listener, "one")

@@ -77,7 +77,6 @@ class SimulatedAskTest {
     List<String> outcomes = new ArrayList<>();
     try (ApplicationCluster cluster =
         ApplicationTestKit.ofGuardian(name -> client(name, outcomes))
-            .strict()
             .config(
                 """
                 include classpath("pekko-raft-application.conf")

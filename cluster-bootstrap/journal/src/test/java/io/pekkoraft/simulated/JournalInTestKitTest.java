@@ -55,8 +55,7 @@ class JournalInTestKitTest {
 
   @Test
   void a_snapshot_without_a_serializer_fails_a_strict_test() {
-    try (ApplicationCluster cluster =
-        ApplicationTestKit.of(system -> {}).strict().config(JOURNAL).start()) {
+    try (ApplicationCluster cluster = ApplicationTestKit.of(system -> {}).config(JOURNAL).start()) {
       cluster
           .on("a", system -> system.systemActorOf(new Entity(), "entity", Props.empty()))
           .tell("event");

@@ -64,7 +64,7 @@ public final class ClientCommands {
     Sent sent = new Sent(through, CommandNumbers.numbered(number, command));
     unanswered.add(sent);
     if (isHolding()) {
-      sent.isAwaited = oversights.isStrict() && !through.isLeader();
+      sent.isAwaited = !through.isLeader();
       unseen.add(sent);
     }
     return outcome -> {
@@ -79,12 +79,12 @@ public final class ClientCommands {
   // --- racing
 
   /**
-   * Returns the filter for a hold of {@link ForwardProposal}. With a strict kit, it lets the
-   * messages pass that only open, renew or close a session.
+   * Returns the filter for a hold of {@link ForwardProposal}. It lets the messages pass that only
+   * open, renew or close a session.
    */
   public Predicate<Envelope> hold(Predicate<Envelope> wanted) {
     Predicate<Envelope> filter =
-        oversights.isStrict() ? wanted.and(held -> !isOfSessionOnly(held)) : wanted;
+        oversights.isOn() ? wanted.and(held -> !isOfSessionOnly(held)) : wanted;
     holds.add(filter);
     return filter;
   }
@@ -107,9 +107,9 @@ public final class ClientCommands {
         .allMatch(one -> one.kind() == LogEntry.Kind.SESSION && commandOf(one).length == 0);
   }
 
-  /** Returns whether a strict kit holds the requests of this message one by one. */
+  /** Returns whether the kit holds the requests of this message one by one. */
   boolean isSplit(Envelope envelope) {
-    return oversights.isStrict() && requestsOf(envelope).size() > 1 && isHolding();
+    return oversights.isOn() && requestsOf(envelope).size() > 1 && isHolding();
   }
 
   /** Returns the messages that the follower would have sent if it had got its requests singly. */
@@ -170,22 +170,12 @@ public final class ClientCommands {
 
   // --- the end of a test
 
-  /**
-   * With a strict kit, lets the last commands end and the members catch up, as far as the remaining
-   * faults allow. Otherwise only notes what is left unchecked, because more time could change what
-   * the test's {@code AfterEach} methods see.
-   */
+  /** Lets the last commands end and the members catch up, as far as the remaining faults allow. */
   public void finish() {
     if (!simulation.workload().runsApplication()) {
       return;
     }
     List<Sent> last = List.copyOf(unanswered);
-    if (!oversights.isStrict()) {
-      if (!last.isEmpty() || !isCompared(lastIndex)) {
-        oversights.note(Oversights.LAST_COMMAND);
-      }
-      return;
-    }
     Duration limit = simulation.settings().electionTimeout().multipliedBy(ELECTIONS_TO_CATCH_UP);
     try {
       simulation.await(() -> last.stream().allMatch(sent -> sent.isAnswered), limit);

@@ -37,7 +37,7 @@ import org.apache.pekko.annotation.InternalApi;
  * processes.
  *
  * <pre>{@code
- * try (ApplicationCluster shop = ApplicationTestKit.of(this::main).strict().seed(7).start()) {
+ * try (ApplicationCluster shop = ApplicationTestKit.of(this::main).seed(7).start()) {
  *   shop.isolate("a");
  *   shop.elapse(Duration.ofSeconds(5));
  * }
@@ -289,8 +289,8 @@ public final class ApplicationCluster implements AutoCloseable {
   /**
    * Kills all processes, like {@link #crash}.
    *
-   * @throws AssertionError if the last checks of a {@link ApplicationTestKit#strict strict} kit
-   *     fail. This method makes them unless a JUnit extension does
+   * @throws AssertionError if the last checks fail. This method makes them unless a JUnit extension
+   *     does
    */
   @Override
   public void close() {
@@ -369,8 +369,8 @@ public final class ApplicationCluster implements AutoCloseable {
   /**
    * Keeps back messages of this class, until {@link Network#holdNothing} is called. They wait in
    * {@link Network#held} until they are released. Each call replaces the earlier choice of which
-   * messages to hold. A {@link ApplicationTestKit#strict strict} kit also holds a message to a
-   * singleton that runs in the sender's own process.
+   * messages to hold. The kit also holds a message to a singleton that runs in the sender's own
+   * process.
    */
   public void hold(Class<?> kind) {
     world.network().missed().lookFor(kind);
@@ -388,11 +388,11 @@ public final class ApplicationCluster implements AutoCloseable {
             choices, network()::inOrder, this::elapseGap, network()::endSearch, MOST_ORDERS));
   }
 
-  /** A proxy learns of its singleton some time after the start, and a strict search awaits that. */
+  /** A proxy learns of its singleton some time after the start, and a search awaits that. */
   private void elapseGap() {
     elapse(OrderDelivery.GAP);
     MissedMessages missed = network().missed();
-    if (world.oversights().isStrict() && missed.isAnyInProxy()) {
+    if (missed.isAnyInProxy()) {
       var unused = world.await(() -> !missed.isAnyInProxy(), PROXY_LIMIT);
       missed.forgetProxies();
     }
@@ -479,8 +479,8 @@ public final class ApplicationCluster implements AutoCloseable {
   }
 
   /**
-   * From now on, an error of the application does not fail a {@link ApplicationTestKit#strict
-   * strict} test if the exception or one of its causes has this type.
+   * From now on, an error of the application does not fail the test if the exception or one of its
+   * causes has this type.
    *
    * @return a view of these exceptions. It has one for each member on which a handler has thrown
    */

@@ -12,7 +12,6 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Builds an {@link ApplicationCluster}, which runs several processes of an application on virtual
@@ -23,7 +22,6 @@ import org.apache.pekko.annotation.InternalApi;
  * <pre>{@code
  * ApplicationTestKit kit =
  *     ApplicationTestKit.of(process -> PekkoRaft.get(process).start("counter", new Counter()))
- *         .strict()
  *         .config("include classpath(\"pekko-raft-application.conf\")");
  * try (ApplicationCluster cluster = kit.seed(7).start()) {
  *   cluster.faults(Duration.ofSeconds(30));
@@ -41,7 +39,7 @@ public final class ApplicationTestKit {
   private int size = 3;
   private long seed = 1;
   private String replay = "";
-  private boolean strict;
+  private boolean strict = true;
   private double drift;
   private Config config = ConfigFactory.empty();
   private Map<String, String> configs = Map.of();
@@ -89,18 +87,10 @@ public final class ApplicationTestKit {
   }
 
   /**
-   * Returns a copy whose tests overlook less. Use it for every new test.
-   *
-   * <ul>
-   *   <li>An error of the application fails the test: an exception that stops an actor or escapes a
-   *       handler, a value that cannot be serialized, a last command that is not deterministic, and
-   *       a message that goes around the network.
-   *   <li>{@link ApplicationCluster#hold} also holds a message to a singleton in the sender's own
-   *       process, and the seed chooses the first host of a singleton.
-   * </ul>
-   *
-   * <p>{@link ApplicationCluster#expectError} allows an error. Without this option, the kit only
-   * prints what it has overlooked.
+   * Returns a copy in which an error of the application fails the test, which is the default.
+   * Errors are an exception that stops an actor or escapes a handler, a value that cannot be
+   * serialized, a command that is not deterministic, and a message that goes around the network.
+   * {@link ApplicationCluster#expectError} allows an error.
    */
   public ApplicationTestKit strict() {
     ApplicationTestKit copy = copy();
@@ -108,9 +98,11 @@ public final class ApplicationTestKit {
     return copy;
   }
 
-  @InternalApi
-  public boolean isStrict() {
-    return strict;
+  /** Returns a copy that prints the errors of the application, and lets the test go on. */
+  public ApplicationTestKit lenient() {
+    ApplicationTestKit copy = copy();
+    copy.strict = false;
+    return copy;
   }
 
   /**

@@ -342,7 +342,7 @@ public final class Network {
       return;
     } catch (Exception undeclared) {
       from.errors().error(unserializable(message), undeclared);
-      if (world.oversights().isStrict()) {
+      if (world.oversights().isOn()) {
         return; // Artery drops such a message, and the sender goes on
       }
       throw undeclared;
@@ -366,14 +366,14 @@ public final class Network {
   }
 
   /**
-   * With a strict kit, treats a message to the singleton in the sender's own process as if the
-   * singleton ran elsewhere: it needs a serializer, and a hold keeps it back.
+   * Treats a message to the singleton in the sender's own process as if the singleton ran
+   * elsewhere: it needs a serializer, and a hold keeps it back.
    *
    * @return whether the message is held
    */
   @InternalApi
   public boolean holdsAtHome(MachineBoot at, ActorPath recipient, Object message, ActorRef sender) {
-    if (!world.oversights().isStrict()) {
+    if (!world.oversights().isOn()) {
       return false;
     }
     Parcel parcel;

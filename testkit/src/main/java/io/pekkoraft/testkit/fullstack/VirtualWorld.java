@@ -377,11 +377,15 @@ public final class VirtualWorld {
    */
   public void check() {
     var unused = oversights.judge();
-    if (!problems.isEmpty()) {
+    try {
+      if (!problems.isEmpty()) {
+        throw problems.get(0);
+      }
+      time.checkThreads();
+    } catch (AssertionError problem) {
       hasThrown = true;
-      throw problems.get(0);
+      throw problem;
     }
-    time.checkThreads();
   }
 
   /** Returns whether {@link #check} has thrown a problem. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * which all processes have started. The method runs once for each seed.
  *
  * <pre>{@code
- * final ApplicationTestKit kit = ApplicationTestKit.of(this::main).strict();
+ * final ApplicationTestKit kit = ApplicationTestKit.of(this::main);
  *
  * @ApplicationTest(seeds = 20)
  * void the_shops_survive_faults(ApplicationCluster shops) {

@@ -33,7 +33,7 @@ final class DeclaredKit {
   static SeededKit ofRaftTest(Method method, List<Object> instances) {
     RaftTest test = AnnotationSupport.findAnnotation(method, RaftTest.class).orElseThrow();
     RaftTestKit kit = kit(test, instances);
-    return new SeededKit.OfRaft(test.strict() ? kit.strict() : kit);
+    return new SeededKit.OfRaft(test.strict() ? kit : kit.lenient());
   }
 
   private static RaftTestKit kit(RaftTest test, List<Object> instances) {

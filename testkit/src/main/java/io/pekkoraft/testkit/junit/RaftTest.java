@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * members have started. The method runs once for each seed.
  *
  * <pre>{@code
- * @RaftTest(stateMachine = Counter.class, seeds = 50, strict = true)
+ * @RaftTest(stateMachine = Counter.class, seeds = 50)
  * void the_count_survives_the_loss_of_the_leader(Cluster cluster) {
  *   String leader = cluster.awaitLeader();
  *   cluster.call(leader, new byte[0]);
@@ -62,10 +62,10 @@ public @interface RaftTest {
   int members() default 3;
 
   /**
-   * Whether the kit is {@link io.pekkoraft.testkit.RaftTestKit#strict strict}, as it should be for
-   * every new test. A kit in a field is strict if either that kit or this element says so.
+   * Whether an error of the application fails the test. With false, the kit is {@link
+   * io.pekkoraft.testkit.RaftTestKit#lenient lenient}. A lenient kit in a field stays lenient.
    */
-  boolean strict() default false;
+  boolean strict() default true;
 
   /** The number of seeds for which the test runs. */
   int seeds() default 1;

@@ -127,7 +127,6 @@ final class SeedSearch {
     if (orders.hasSummary()) {
       System.out.println(
           report.name() + " with seed " + first.plan().seed() + " " + orders.summary());
-      System.out.print(orders.runs() > 1 ? otherExtensions() : "");
     }
   }
 
@@ -135,9 +134,9 @@ final class SeedSearch {
     if (isFactory()) {
       throw new ExtensionConfigurationException(FACTORY);
     }
-    if (kit.isStrict() && !otherExtensions().isEmpty()) {
+    if (!otherExtensions().isEmpty()) {
       throw new ExtensionConfigurationException(
-          "A strict kit does not search this test's orders. " + otherExtensions().strip());
+          "The kit does not search this test's orders. " + otherExtensions().strip());
     }
   }
 

@@ -14,12 +14,6 @@ interface SeededKit {
 
   SeededKit seed(long number);
 
-  default boolean isStrict() {
-    return this instanceof OfRaft group
-        ? group.kit().isStrict()
-        : ((OfApplication) this).kit().isStrict();
-  }
-
   /** Returns how many runs may be spent on a failure. Those of a group are much shorter. */
   default int runsForShrinking() {
     return this instanceof OfRaft ? 1_000 : 300;

@@ -137,7 +137,7 @@ public final class OrderDelivery {
       replay(given);
     }
     endHolds.run();
-    return List.copyOf(choices.oversights().isStrict() ? described : done);
+    return List.copyOf(described);
   }
 
   /**
@@ -175,7 +175,7 @@ public final class OrderDelivery {
       throw new OrderTree.Unsearchable(
           "The test holds no message, so there is no order to try.\n"
               + "Call hold before the messages are sent, and wait until they are held. Only"
-              + " messages between processes can be held, and with a strict kit those to a"
+              + " messages between processes can be held, and those to a"
               + " singleton.");
     }
   }

@@ -51,7 +51,6 @@ public final class OrderTree {
   private final Deque<Node> path = new ArrayDeque<>(List.of(root));
   private final Set<String> overlooked = new LinkedHashSet<>();
   private final Set<String> unordered = new LinkedHashSet<>();
-  private boolean strict;
   private int runs;
   private int excluded;
   private int limit;
@@ -148,7 +147,6 @@ public final class OrderTree {
 
   /** Adds what a run that has passed has left out. */
   void passed(Oversights run) {
-    strict = run.isStrict();
     overlooked.addAll(run.notes());
     unordered.addAll(run.unordered());
   }
@@ -171,9 +169,6 @@ public final class OrderTree {
           .append(some(overlooked, ",\n  and that "))
           .append('.');
     }
-    if (!strict) {
-      text.append("\n  The option strict of the kit or of @RaftTest checks more.");
-    }
     return text.toString();
   }
 
@@ -192,7 +187,7 @@ public final class OrderTree {
           + except
           + "; there are more, so raise atMost to try them";
     }
-    if (strict && unordered.isEmpty()) {
+    if (unordered.isEmpty()) {
       return (runs == 1 ? "passed in its only order" : "passed in all " + runs + " orders")
           + except;
     }

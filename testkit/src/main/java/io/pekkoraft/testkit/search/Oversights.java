@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what a passing run would hide: the errors of the application, and the messages that a
- * search could not reorder. With a strict kit, an error fails the run unless the test expects it.
- * Everything else becomes a note, which the kit prints.
+ * search could not reorder. An error fails the run, unless the test expects it or the kit is
+ * lenient. Everything else becomes a note, which the kit prints.
  */
 public final class Oversights implements ApplicationErrors.Listener {
   /** Creates the failure of a run. */
@@ -70,10 +70,6 @@ public final class Oversights implements ApplicationErrors.Listener {
 
   public boolean isOn() {
     return on;
-  }
-
-  public boolean isStrict() {
-    return strict;
   }
 
   /** Allows errors of this type, and returns a view of those that occur. */
@@ -150,8 +146,7 @@ public final class Oversights implements ApplicationErrors.Listener {
   public boolean note(String what) {
     boolean isNew = notes.size() < MOST_NOTES && notes.add(what);
     if (isNew && !story.isReportedSeparately()) {
-      System.out.println(
-          "The test kit has overlooked that " + what + (strict ? "." : ". Use its option strict."));
+      System.out.println("The test kit has overlooked that " + what + ".");
     }
     return isNew;
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Shows how to test an application's state machine under network and disk faults. */
 class BankTest {
 
-  @RaftTest(stateMachine = ByteBank.class, seeds = 20, strict = true)
+  @RaftTest(stateMachine = ByteBank.class, seeds = 20)
   void an_isolated_leader_commits_nothing(Cluster cluster) {
     TypedClient<String, Long> bank =
         cluster.client(command -> command.getBytes(UTF_8), b -> Long.valueOf(new String(b, UTF_8)));
@@ -40,7 +40,6 @@ class BankTest {
 
   static final RaftTestKit KIT =
       RaftTestKit.of(ByteBank::new)
-          .strict()
           .members(5)
           .drift(0.05)
           .commands(random -> ("deposit ann " + random.nextInt(100)).getBytes(UTF_8));
@@ -63,7 +62,7 @@ class BankTest {
 
   @Test
   void an_uncommitted_deposit_of_a_former_leader_is_discarded() {
-    Cluster cluster = RaftTestKit.of(ByteBank::new).strict().start();
+    Cluster cluster = RaftTestKit.of(ByteBank::new).start();
     cluster.members().forEach(cluster::crash);
     cluster.writeLog("a", 1, List.of("deposit ann 100".getBytes(UTF_8))); // term 1
     cluster.writeLog("b", 2, List.of("deposit ann 5".getBytes(UTF_8))); // term 2
@@ -78,7 +77,7 @@ class BankTest {
 
   @Test
   void two_members_keep_committing_when_the_third_has_a_damaged_disk() {
-    Cluster cluster = RaftTestKit.of(ByteBank::new).strict().start();
+    Cluster cluster = RaftTestKit.of(ByteBank::new).start();
     cluster.call(cluster.awaitLeader(), "deposit ann 5".getBytes(UTF_8));
     cluster.awaitConverged();
 

@@ -35,7 +35,6 @@ class StockTest {
 
   private Cluster start() {
     return RaftTestKit.onDisk(this::open)
-        .strict()
         .commands(random -> ("bolt " + random.nextInt(100)).getBytes(UTF_8))
         .start();
   }

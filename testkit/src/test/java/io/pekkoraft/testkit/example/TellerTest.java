@@ -20,7 +20,7 @@ class TellerTest {
     ACTORS.shutdownTestKit();
   }
 
-  @RaftTest(stateMachine = ByteBank.class, strict = true)
+  @RaftTest(stateMachine = ByteBank.class)
   void a_teller_confirms_only_committed_deposits(Cluster cluster) {
     String leader = cluster.awaitLeader();
     ActorRef<Teller.Command> teller = ACTORS.spawn(Teller.create(cluster.group(leader)));

@@ -28,7 +28,7 @@ class UpgradeTest {
     }
   }
 
-  private static final RaftTestKit KIT = RaftTestKit.of(OldVisitors::new).strict();
+  private static final RaftTestKit KIT = RaftTestKit.of(OldVisitors::new);
 
   private static String visit(Cluster cluster, String visitor) {
     return new String(cluster.call(cluster.awaitLeader(), visitor.getBytes(UTF_8)), UTF_8);

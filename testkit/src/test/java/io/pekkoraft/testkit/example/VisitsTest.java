@@ -30,7 +30,7 @@ class VisitsTest {
 
   @Test
   void a_simulated_group_detects_a_state_machine_that_reads_a_clock() {
-    Cluster cluster = RaftTestKit.of(Visits::new).strict().start();
+    Cluster cluster = RaftTestKit.of(Visits::new).start();
     String leader = cluster.awaitLeader();
     InvariantViolation found =
         catchThrowableOfType(

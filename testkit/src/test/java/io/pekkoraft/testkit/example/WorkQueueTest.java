@@ -31,7 +31,7 @@ class WorkQueueTest {
     return answer(cluster, worker.propose(command.getBytes(UTF_8), TIMEOUT));
   }
 
-  @RaftTest(stateMachine = WorkQueue.class, seeds = 5, strict = true)
+  @RaftTest(stateMachine = WorkQueue.class, seeds = 5)
   void a_task_is_given_to_another_worker_if_the_first_one_is_slow_or_gone(Cluster cluster) {
     RaftGroup group = cluster.group(cluster.awaitLeader());
     RaftSession slow = group.session(Duration.ofMinutes(5));
@@ -49,7 +49,7 @@ class WorkQueueTest {
     assertThat(ask(cluster, slow, "done mail")).isEqualTo("thanks");
   }
 
-  @RaftTest(stateMachine = WorkQueue.class, strict = true)
+  @RaftTest(stateMachine = WorkQueue.class)
   void a_timer_still_fires_after_a_change_of_leader(Cluster cluster) {
     String old = cluster.awaitLeader();
     String other = cluster.others(old).get(0);
@@ -66,7 +66,7 @@ class WorkQueueTest {
     assertThat(ask(cluster, worker, "take")).isEqualTo("mail");
   }
 
-  @RaftTest(stateMachine = WorkQueue.class, strict = true)
+  @RaftTest(stateMachine = WorkQueue.class)
   void a_command_with_an_idempotency_key_takes_effect_once(Cluster cluster) {
     String leader = cluster.awaitLeader();
     byte[] add = "add mail".getBytes(UTF_8);
@@ -78,7 +78,7 @@ class WorkQueueTest {
     assertThat(answer(cluster, cluster.group(leader).propose(add, TIMEOUT))).isEqualTo("known");
   }
 
-  @RaftTest(stateMachine = WorkQueue.class, strict = true)
+  @RaftTest(stateMachine = WorkQueue.class)
   void a_command_with_a_key_fails_with_no_leader_if_its_member_is_down(Cluster cluster) {
     String down = cluster.awaitLeader();
     cluster.crash(down);

@@ -168,11 +168,11 @@ class StagesTest {
   }
 
   @Test
-  void a_strict_kit_fails_as_soon_as_the_application_creates_a_thread() {
+  void the_kit_fails_as_soon_as_the_application_creates_a_thread() {
     ApplicationTestKit kit =
         ApplicationTestKit.of(system -> new Thread(() -> {}).start()).processes(1);
-    try (ApplicationCluster lenient = kit.start();
-        ApplicationCluster strict = kit.strict().start()) {
+    try (ApplicationCluster lenient = kit.lenient().start();
+        ApplicationCluster strict = kit.start()) {
       lenient.elapse(SECOND);
       assertThatThrownBy(() -> strict.elapse(SECOND)).hasMessageContaining("created a thread");
     }
@@ -180,8 +180,7 @@ class StagesTest {
 
   @Test
   void a_hook_for_the_end_of_the_jvm_is_no_thread_but_one_that_a_shutdown_task_starts_is() {
-    try (ApplicationCluster strict =
-        ApplicationTestKit.of(system -> {}).processes(1).strict().start()) {
+    try (ApplicationCluster strict = ApplicationTestKit.of(system -> {}).processes(1).start()) {
       CoordinatedShutdown shutdown = CoordinatedShutdown.get(strict.system("a"));
       strict.machine("a").run(() -> shutdown.addCancellableJvmShutdownHook(() -> {}).cancel());
       strict.elapse(SECOND);
@@ -212,6 +211,7 @@ class StagesTest {
   }
 
   private void assertEscapes(Consumer<ActorSystem<?>> application) {
+    cluster.expectError(IllegalStateException.class); // for the creation of the thread
     cluster.machine("a").run(() -> application.accept(cluster.system("a")));
     assertThatThrownBy(cluster::check)
         .hasMessageContaining("a thread outside the simulation")

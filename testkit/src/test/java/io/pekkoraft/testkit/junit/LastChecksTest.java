@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.RunByJUnit;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -15,9 +16,9 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The JUnit extensions let a strict kit catch up after the test method has returned. */
+/** The JUnit extensions let the kit catch up after the test method has returned. */
 class LastChecksTest {
-  static final class Random implements StateMachine {
+  static class Random implements StateMachine {
     @Override
     public byte[] apply(long index, byte[] command) {
       return UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8);
@@ -30,18 +31,31 @@ class LastChecksTest {
     public void restore(InputStream in) {}
   }
 
+  static final class Careless extends Random {
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      ApplicationErrors.report("a listener threw", new ArithmeticException());
+      return command;
+    }
+  }
+
   /** This class is run only by the tests of the enclosing class. */
   static class Samples {
-    final ApplicationTestKit kit = ApplicationTestKit.of(system -> {}).processes(1).strict();
-
-    @RaftTest(stateMachine = Random.class, strict = true)
-    void strict(Cluster cluster) {
-      lenient(cluster);
-    }
+    final ApplicationTestKit kit = ApplicationTestKit.of(system -> {}).processes(1);
 
     @RaftTest(stateMachine = Random.class)
-    void lenient(Cluster cluster) {
+    void last_command(Cluster cluster) {
       cluster.propose(cluster.awaitLeader(), new byte[1], Duration.ofSeconds(1));
+    }
+
+    @RaftTest(stateMachine = Careless.class)
+    void error(Cluster cluster) {
+      last_command(cluster);
+    }
+
+    @RaftTest(stateMachine = Careless.class, strict = false)
+    void lenient_error(Cluster cluster) {
+      error(cluster);
     }
 
     @ApplicationTest
@@ -63,13 +77,21 @@ class LastChecksTest {
   }
 
   @Test
-  void a_last_command_that_is_not_deterministic_fails_only_a_strict_test() {
-    assertThat(failures("strict", Cluster.class)).singleElement().asString().contains("differs");
-    assertThat(failures("lenient", Cluster.class)).isEmpty();
+  void a_last_command_that_is_not_deterministic_fails_the_test() {
+    assertThat(failures("last_command", Cluster.class))
+        .singleElement()
+        .asString()
+        .contains("differs");
   }
 
   @Test
-  void an_error_shortly_after_the_end_fails_a_strict_application() {
+  void an_error_fails_the_test_unless_the_annotation_says_otherwise() {
+    assertThat(failures("error", Cluster.class)).singleElement().asString().contains("listener");
+    assertThat(failures("lenient_error", Cluster.class)).isEmpty();
+  }
+
+  @Test
+  void an_error_shortly_after_the_end_fails_an_application() {
     assertThat(failures("late_task", ApplicationCluster.class))
         .singleElement()
         .asString()

@@ -71,12 +71,12 @@ class OrdersTest {
       open--;
     }
 
-    @RaftTest(members = 4, strict = true)
+    @RaftTest(members = 4)
     void with_an_action(Cluster cluster) {
       ORDERS.add(heartbeats(cluster).with("crash", () -> cluster.crash("a")).atMost(24).run());
     }
 
-    @RaftTest(strict = true)
+    @RaftTest
     void lost_or_doubled(Cluster cluster) {
       ORDERS.add(heartbeats(cluster).orLost().orDoubled().run());
     }
@@ -109,7 +109,7 @@ class OrdersTest {
       heartbeats(cluster);
     }
 
-    @RaftTest(strict = true)
+    @RaftTest
     void assumes(Cluster cluster) {
       assumeFalse(heartbeats(cluster).with("nothing", () -> {}).run().get(0).startsWith("run"));
     }

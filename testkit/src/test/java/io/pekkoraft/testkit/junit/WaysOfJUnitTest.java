@@ -225,11 +225,6 @@ class WaysOfJUnitTest {
   @ExtendWith(Database.class)
   static class Extended extends Both {}
 
-  static class StrictlyExtended extends Extended {
-    final RaftTestKit group = GROUP.strict();
-    final ApplicationTestKit processes = PROCESSES.strict();
-  }
-
   static class Combined {
     @RaftTest
     @RepeatedTest(2)
@@ -298,8 +293,7 @@ class WaysOfJUnitTest {
         OnAnotherThread.class,
         Preemptive.class,
         Composed.class,
-        Registered.class,
-        Extended.class
+        Registered.class
       })
   void both_kinds_of_tests_pass_in_both_orders(Class<?> sample) {
     assertThat(failures(sample)).isEmpty();
@@ -308,7 +302,7 @@ class WaysOfJUnitTest {
 
   @ParameterizedTest
   @CsvSource({
-    "StrictlyExtended, 2, JUnit calls WaysOfJUnitTest$Database only once",
+    "Extended, 2, JUnit calls WaysOfJUnitTest$Database only once",
     "Combined, 2, cannot be combined with",
     "ClusterInConstructor, 1, share the kit in a field",
     "Factory, 1, cannot run the dynamic tests"

@@ -23,7 +23,6 @@ class ByteCounterTest {
 
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(ByteCounterTest::start)
-          .strict()
           .config("include classpath(\"pekko-raft-application.conf\")")
           .start();
 

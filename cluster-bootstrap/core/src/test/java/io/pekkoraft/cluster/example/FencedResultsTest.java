@@ -21,7 +21,7 @@ class FencedResultsTest {
   private final IdentityHashMap<ActorSystem<?>, RaftStructures> shared = new IdentityHashMap<>();
 
   final ApplicationTestKit kit =
-      ApplicationTestKit.of(system -> shared.put(system, Shared.start(system))).strict();
+      ApplicationTestKit.of(system -> shared.put(system, Shared.start(system)));
 
   @ApplicationTest(seeds = 1)
   void an_earlier_holder_cannot_write_after_a_later_one_has_stored_its_token(

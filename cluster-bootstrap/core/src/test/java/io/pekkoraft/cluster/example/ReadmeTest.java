@@ -39,7 +39,7 @@ class ReadmeTest {
       """;
 
   // docs: begin test
-  static final RaftTestKit KIT = RaftTestKit.replicating(COUNTER).strict();
+  static final RaftTestKit KIT = RaftTestKit.replicating(COUNTER);
 
   @RaftTest(seeds = 20)
   void a_stale_pre_vote_grant_starts_no_election(Cluster cluster) {
@@ -94,12 +94,11 @@ class ReadmeTest {
     List<CompletionStage<Long>> numbers = new ArrayList<>();
     ApplicationTestKit kit =
         ApplicationTestKit.of(
-                system -> {
-                  counts.add(PekkoRaft.get(system).start(COUNTER).ask(1L));
-                  numbers.add(
-                      startAndTakeNumber(system, table).thenApply(InvoiceNumbers.Issued::number));
-                })
-            .strict();
+            system -> {
+              counts.add(PekkoRaft.get(system).start(COUNTER).ask(1L));
+              numbers.add(
+                  startAndTakeNumber(system, table).thenApply(InvoiceNumbers.Issued::number));
+            });
     try (ApplicationCluster cluster = kit.config(CONFIG).start()) {
       for (List<CompletionStage<Long>> replies : List.of(counts, numbers)) {
         assertThat(replies.stream().map(reply -> cluster.await("a reply", LIMIT, reply)))

@@ -56,7 +56,6 @@ class RemoteClientsTest {
   void a_process_that_only_lists_the_members_uses_replicated_state_and_structures() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(RemoteClientsTest::start)
-            .strict()
             .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = ERROR")
             .config("a", MEMBERS)
             .config("b", MEMBERS)

@@ -23,7 +23,7 @@ class SeatsActorTest {
           ConfigFactory.parseString("pekko.actor.testkit.typed.single-expect-default = 10s"));
 
   // docs: begin actor
-  @RaftTest(replicated = Seats.class, seeds = 2, strict = true)
+  @RaftTest(replicated = Seats.class, seeds = 2)
   void an_actor_goes_on_booking_after_the_loss_of_the_leader(Cluster cluster) {
     String leader = cluster.awaitLeader();
     String follower = cluster.others(leader).get(0);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 class SeatsFaultsTest {
   // docs: begin faults
-  static final RaftTestKit KIT = RaftTestKit.replicating(new Seats()).strict().drift(0.05);
+  static final RaftTestKit KIT = RaftTestKit.replicating(new Seats()).drift(0.05);
 
   @RaftTest(seeds = 6)
   void no_confirmed_booking_is_lost_and_none_is_doubled(Cluster cluster) {

@@ -30,7 +30,7 @@ class SeatsScenariosTest {
   // docs: begin scenarios
   @TestFactory
   Stream<DynamicNode> scenarios() {
-    RaftTestKit kit = RaftTestKit.replicating(new Seats()).strict();
+    RaftTestKit kit = RaftTestKit.replicating(new Seats());
     return ScenarioTests.in(Path.of("src/test/resources/seats"), kit);
   }
 
@@ -43,8 +43,7 @@ class SeatsScenariosTest {
     Files.writeString(
         folder.resolve("a.scenario"),
         ("settings retained-log-bytes 512; hide everything; formed;" + steps).replace(';', '\n'));
-    DynamicNode test =
-        ScenarioTests.in(folder, RaftTestKit.replicating(state).strict()).toList().get(0);
+    DynamicNode test = ScenarioTests.in(folder, RaftTestKit.replicating(state)).toList().get(0);
     ((DynamicTest) test).getExecutable().execute();
   }
 

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 class SeatsTest {
 
   // docs: begin failover
-  @RaftTest(replicated = Seats.class, seeds = 5, strict = true)
+  @RaftTest(replicated = Seats.class, seeds = 5)
   void a_booking_survives_the_loss_of_the_leader(Cluster cluster) {
     String leader = cluster.awaitLeader();
     assertThat(cluster.ask(leader, new Book("ann"))).isEqualTo(1);
@@ -38,7 +38,7 @@ class SeatsTest {
 
   // docs: end
 
-  @RaftTest(replicated = Seats.class, seeds = 5, strict = true)
+  @RaftTest(replicated = Seats.class, seeds = 5)
   void an_isolated_member_answers_only_local_reads(Cluster cluster) {
     cluster.ask("a", new Book("ann"));
     cluster.awaitConverged();
@@ -57,7 +57,7 @@ class SeatsTest {
   }
 
   // docs: begin race
-  @RaftTest(replicated = Seats.class, strict = true)
+  @RaftTest(replicated = Seats.class)
   void two_guests_get_different_seats_in_whatever_order_their_requests_arrive(Cluster cluster) {
     String leader = cluster.awaitLeader();
     List<String> followers = cluster.others(leader);

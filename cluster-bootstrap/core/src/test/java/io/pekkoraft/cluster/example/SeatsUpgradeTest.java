@@ -47,7 +47,7 @@ class SeatsUpgradeTest {
   }
 
   // docs: begin upgrade
-  @RaftTest(replicated = Seats.class, seeds = 2, strict = true)
+  @RaftTest(replicated = Seats.class, seeds = 2)
   void a_rollout_can_go_back_until_the_last_member_is_upgraded(Cluster cluster) {
     cluster.ask("a", new Book("ann"));
     cluster.restartWith("a", new SeatsWithCancel());

@@ -43,7 +43,6 @@ class SharedTest {
   private final List<RaftStructures> shared = new ArrayList<>();
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(this::start)
-          .strict()
           .config("include classpath(\"pekko-raft-application.conf\")")
           .drift(0.05)
           .seed(5)

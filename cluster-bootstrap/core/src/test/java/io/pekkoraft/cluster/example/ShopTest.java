@@ -29,7 +29,6 @@ class ShopTest {
       new IdentityHashMap<>();
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(system -> counters.put(system, Shop.start(system)))
-          .strict()
           .config("include classpath(\"pekko-raft-application.conf\")")
           .start();
 

@@ -19,7 +19,7 @@ class SimulatedLockTest {
   private final IdentityHashMap<ActorSystem<?>, RaftStructures> shared = new IdentityHashMap<>();
 
   final ApplicationTestKit kit =
-      ApplicationTestKit.of(system -> shared.put(system, Shared.start(system))).strict();
+      ApplicationTestKit.of(system -> shared.put(system, Shared.start(system)));
 
   @ApplicationTest(seeds = 1)
   void the_lock_of_a_crashed_process_is_granted_again(ApplicationCluster cluster) {

@@ -22,8 +22,7 @@ import org.junit.jupiter.api.Tag;
 class SimulatedWorkerTest {
   private final List<Long> writes = new ArrayList<>(); // stands in for a database
   final ApplicationTestKit kit =
-      ApplicationTestKit.of(system -> acquire(system, Shared.start(system).lock("billing")))
-          .strict();
+      ApplicationTestKit.of(system -> acquire(system, Shared.start(system).lock("billing")));
 
   private void acquire(ActorSystem<?> system, RaftLock lock) {
     lock.acquire(Duration.ofSeconds(30))

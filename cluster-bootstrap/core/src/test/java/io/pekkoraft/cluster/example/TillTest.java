@@ -36,7 +36,6 @@ class TillTest {
 
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(TillTest::start)
-          .strict()
           .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = ERROR")
           .config("a", members())
           .config("b", members())

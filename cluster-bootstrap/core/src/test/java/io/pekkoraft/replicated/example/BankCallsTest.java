@@ -45,7 +45,6 @@ class BankCallsTest {
                   counts.add(BankCalls.count(system));
                   receipts.add(BankCalls.startAndUse(system));
                 })
-            .strict()
             .config(SimulatedBankTest.JACKSON)
             .start()) {
       assertThat(counts.stream().map(count -> cluster.await("a count", LIMIT, count)))
@@ -99,7 +98,6 @@ class BankCallsTest {
 
   private ApplicationCluster start() {
     return ApplicationTestKit.of(system -> banks.put(system, PekkoRaft.get(system).start(release)))
-        .strict()
         .config(SimulatedBankTest.JACKSON + SimulatedBankTest.COMPACT)
         .start();
   }

@@ -42,7 +42,7 @@ class SimulatedBankTest {
       ActorTestKit.create(ConfigFactory.parseString(JACKSON + COMPACT));
   private static final ActorSystem<?> SYSTEM = PEKKO.system();
 
-  @RaftTest(replicated = Bank.class, seeds = 3, strict = true)
+  @RaftTest(replicated = Bank.class, seeds = 3)
   void a_deposit_survives_the_loss_of_the_leader(Cluster cluster) {
     String leader = cluster.awaitLeader();
     assertThat(cluster.ask(leader, new Deposit("ann", 100))).isEqualTo(100);

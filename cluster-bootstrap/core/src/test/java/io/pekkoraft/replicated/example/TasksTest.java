@@ -13,7 +13,7 @@ import java.time.Duration;
 /** The work queue that docs/replicated-state.md describes. */
 class TasksTest {
 
-  @RaftTest(replicated = Tasks.class, seeds = 2, strict = true)
+  @RaftTest(replicated = Tasks.class, seeds = 2)
   void the_task_of_a_dead_worker_is_handed_out_again(Cluster cluster) {
     cluster.ask("a", new Enqueue("mail"));
     Task first = cluster.ask("a", new Claim(0)).orElseThrow();
@@ -28,7 +28,7 @@ class TasksTest {
     assertThat(cluster.ask("b", new Claim(10 * Tasks.CLAIM_MILLIS))).isEmpty();
   }
 
-  @RaftTest(replicated = Tasks.class, seeds = 2, strict = true)
+  @RaftTest(replicated = Tasks.class, seeds = 2)
   void a_task_that_is_enqueued_repeatedly_with_one_idempotency_key_is_added_once(Cluster cluster) {
     for (String member : cluster.members()) {
       var tasks = cluster.ref(member, new Tasks());

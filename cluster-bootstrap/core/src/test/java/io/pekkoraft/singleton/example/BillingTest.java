@@ -60,7 +60,6 @@ class BillingTest {
 
   private ApplicationTestKit kit(BiFunction<ActorSystem<?>, InvoiceTable, ActorRef<Command>> main) {
     return ApplicationTestKit.of(system -> assertThat(main.apply(system, table)).isNotNull())
-        .strict()
         .config(
             """
             include classpath("pekko-raft-application.conf")

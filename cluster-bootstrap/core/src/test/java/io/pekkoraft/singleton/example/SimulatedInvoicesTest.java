@@ -38,7 +38,6 @@ class SimulatedInvoicesTest {
 
   final ApplicationTestKit kit =
       ApplicationTestKit.of(this::main)
-          .strict()
           .config("include classpath(\"pekko-raft-application.conf\")");
 
   @ApplicationTest(seeds = 2)

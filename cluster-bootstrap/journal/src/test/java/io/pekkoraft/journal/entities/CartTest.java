@@ -22,7 +22,6 @@ class CartTest {
   void a_cart_survives_the_loss_of_its_node() {
     ApplicationTestKit kit =
         ApplicationTestKit.of(system -> {})
-            .strict()
             .config("include classpath(\"pekko-raft-journal.conf\")");
     try (ApplicationCluster shop = kit.start()) {
       var first = shop.on("a", system -> startCartAndAdd(system, "tea"));

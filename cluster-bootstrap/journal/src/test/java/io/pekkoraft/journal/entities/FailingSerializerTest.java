@@ -11,12 +11,14 @@ import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.serialization.JSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -57,6 +59,12 @@ class FailingSerializerTest {
     public Object fromBinaryJava(byte[] bytes, Class<?> manifest) {
       throw new IllegalStateException("a class is missing");
     }
+  }
+
+  @BeforeEach
+  void expectSerializerErrors() {
+    entities.cluster().expectError(NotSerializableException.class);
+    entities.cluster().expectError(IllegalStateException.class);
   }
 
   @AfterEach

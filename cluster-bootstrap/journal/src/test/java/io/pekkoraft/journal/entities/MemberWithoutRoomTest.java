@@ -11,6 +11,7 @@ import io.pekkoraft.cluster.formation.FormationActor;
 import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.Disk;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
@@ -144,6 +145,7 @@ class MemberWithoutRoomTest {
   @Test
   void a_store_that_could_not_be_created_on_a_full_disk_is_created_when_there_is_room() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.cluster.expectError(IOException.class);
       journal.append("a", "1");
       journal.add("d");
       journal.retire("a");

@@ -16,6 +16,7 @@ import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,6 +194,7 @@ class PlacementTest {
   @Test
   void a_move_keeps_the_old_replica_if_the_new_store_does_not_work() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.cluster.expectError(IOException.class);
       journal.append("a", "1");
       journal.add("de");
       journal.cluster.machine("d").disk().setUsable(0); // d can still write its preallocated log

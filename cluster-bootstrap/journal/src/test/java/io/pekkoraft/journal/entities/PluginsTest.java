@@ -10,6 +10,7 @@ import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -88,6 +89,7 @@ class PluginsTest {
 
   @Test
   void a_classic_actor_continues_after_each_kind_of_rejection() {
+    entities.cluster().expectError(NotSerializableException.class);
     ClassicEntity entity = recover("recovered");
     entity.run(actor -> actor.write("one", UNSERIALIZABLE, 3, new byte[40_000]));
     expect(entity, "stored 1", "rejected 2", "stored 3", "rejected 4");
@@ -301,6 +303,7 @@ class PluginsTest {
   @Test
   @SuppressWarnings("deprecation") // deleteObject without a revision is deprecated
   void the_java_interface_of_durable_state_checks_revisions() {
+    entities.cluster().expectError(NotSerializableException.class);
     assertThat(this.<GetObjectResult<Object>>ask(store -> store.getObject("s")))
         .isEqualTo(new GetObjectResult<>(Optional.empty(), 0));
     ask(store -> store.upsertObject("s", 1, "one", "tag"));

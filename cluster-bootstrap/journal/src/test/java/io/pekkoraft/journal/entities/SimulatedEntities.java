@@ -2,6 +2,7 @@ package io.pekkoraft.journal.entities;
 
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -16,6 +17,11 @@ record SimulatedEntities(ApplicationCluster cluster) implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(60);
   static final String INCLUDE = "include classpath(\"pekko-raft-journal.conf\")\n";
   static final ApplicationTestKit KIT = ApplicationTestKit.of(system -> {}).config(INCLUDE);
+
+  /** Pekko stops an entity whose request the journal refuses, and the tests check those ends. */
+  SimulatedEntities {
+    cluster.expectError(JournalRequestException.class);
+  }
 
   static SimulatedEntities start(ApplicationTestKit kit) {
     return new SimulatedEntities(kit.start());

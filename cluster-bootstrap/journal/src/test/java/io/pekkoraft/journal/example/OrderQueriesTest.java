@@ -188,7 +188,6 @@ class OrderQueriesTest {
 
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(system -> {})
-          .strict()
           .config(
               """
               include classpath("pekko-raft-journal.conf")

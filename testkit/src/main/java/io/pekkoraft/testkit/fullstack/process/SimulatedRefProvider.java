@@ -64,8 +64,8 @@ public final class SimulatedRefProvider extends LocalActorRefProvider implements
         systemService && path.name().startsWith("eventStreamUnsubscriber-")
             ? props.withDispatcher(PumpedExecutors.LOG_DISPATCHER)
             : boot.errors().watched(props, path);
-    // A strict kit must see each sender. It would miss those whose messages wait for a new mailbox.
-    boolean later = async && !boot.machine().world().oversights().isStrict();
+    // The kit must see each sender. It would miss those whose messages wait for a new mailbox.
+    boolean later = async && !boot.machine().world().oversights().isOn();
     return super.actorOf(
         system, placed, supervisor, path, systemService, deploy, lookupDeploy, later);
   }
@@ -77,11 +77,11 @@ public final class SimulatedRefProvider extends LocalActorRefProvider implements
     return boot.machine().world().network().holdsAtHome(boot, path, message, sender);
   }
 
-  /** Returns the seed with a strict kit, so that consecutive seeds choose each host in turn. */
+  /** Returns the seed in a test of the kit, so that consecutive seeds choose each host in turn. */
   @Override
   public int hostChoice() {
     VirtualWorld world = boot.machine().world();
-    return world.oversights().isStrict() ? (int) world.seed() : 0;
+    return world.oversights().isOn() ? (int) world.seed() : 0;
   }
 
   private boolean isHere(Address other) {
