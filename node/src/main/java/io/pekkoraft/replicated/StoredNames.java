@@ -1,0 +1,149 @@
+package io.pekkoraft.replicated;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields that hold the content of a class, and the digests of the names under which they are
+ * stored. Jackson's annotations are recognized by name, because Jackson is optional.
+ *
+ * @param type the digest of the name that tells this class from its siblings, or 0. Only a named
+ *     subtype and a class without fields have such a name
+ */
+record StoredNames(long type, List<Named> fields) {
+  record Named(Field field, long name) {}
+
+  private static final String JACKSON = "com.fasterxml.jackson.annotation.";
+
+  /** The names of each class, under the key "", or the names of the constants of an enum. */
+  private static final ClassValue<Map<String, StoredNames>> KNOWN =
+      new ClassValue<>() {
+        @Override
+        protected Map<String, StoredNames> computeValue(Class<?> type) {
+          return new ConcurrentHashMap<>();
+        }
+      };
+
+  static StoredNames ofClass(Object value) {
+    Map<String, StoredNames> known = KNOWN.get(value.getClass());
+    StoredNames names = known.get("");
+    return names != null ? names : known.computeIfAbsent("", any -> inspect(value));
+  }
+
+  static long of(Enum<?> constant) {
+    Class<?> type = constant.getDeclaringClass();
+    return KNOWN.get(type).computeIfAbsent(constant.name(), name -> constant(type, name)).type();
+  }
+
+  private static StoredNames constant(Class<?> type, String name) {
+    Stream<Field> field = Stream.of(type.getFields()).filter(one -> one.getName().equals(name));
+    return new StoredNames(ValueDigest.ofText(property(field).orElse(name)), List.of());
+  }
+
+  private static StoredNames inspect(Object value) {
+    Class<?> type = value.getClass();
+    ValueClass kind = ValueClass.of(value);
+    boolean hasCaches =
+        kind.hasEquals() && kind.fields().stream().anyMatch(one -> is(Modifier.FINAL, one));
+    List<Named> fields = new ArrayList<>();
+    for (Field field : kind.fields()) {
+      if (!is(Modifier.TRANSIENT, field)
+          && !(hasCaches && mayBeCache(field))
+          && places(field).noneMatch(at -> Boolean.TRUE.equals(valueOf(at, "JsonIgnore")))) {
+        String name = property(places(field)).orElse(field.getName());
+        fields.add(new Named(field, ValueDigest.ofText(name)));
+      }
+    }
+    String own = fields.isEmpty() && !type.isSynthetic() ? type.getSimpleName() : "";
+    return new StoredNames(ValueDigest.ofText(subtypeName(type).orElse(own)), List.copyOf(fields));
+  }
+
+  /**
+   * Returns whether a field may be computed on demand, so that it differs between equal objects.
+   * Asked only of a class that has an {@code equals} method and final fields.
+   */
+  private static boolean mayBeCache(Field field) {
+    return !is(Modifier.FINAL, field)
+        && (!field.getType().isPrimitive()
+            || field.getName().toLowerCase(Locale.ROOT).contains("hash")
+            || Stream.of(field.getDeclaringClass().getDeclaredFields())
+                .anyMatch(other -> other.getName().startsWith("bitmap$"))); // Scala's lazy values
+  }
+
+  private static boolean is(int modifier, Field field) {
+    return (field.getModifiers() & modifier) != 0;
+  }
+
+  /** Returns the field, its accessors, and the parameters of constructors that have its name. */
+  private static Stream<AnnotatedElement> places(Field field) {
+    Class<?> owner = field.getDeclaringClass();
+    String accessor = "(?i)(get|is)?\\Q" + field.getName() + "\\E";
+    return Stream.<Stream<? extends AnnotatedElement>>of(
+            Stream.of(field),
+            Stream.of(owner.getDeclaredMethods()).filter(one -> one.getName().matches(accessor)),
+            Stream.of(owner.getDeclaredConstructors())
+                .flatMap(constructor -> Stream.of(constructor.getParameters()))
+                .filter(parameter -> parameter.getName().equals(field.getName())))
+        .flatMap(some -> some);
+  }
+
+  private static Optional<String> property(Stream<? extends AnnotatedElement> places) {
+    return firstName(places.map(at -> valueOf(at, "JsonProperty")));
+  }
+
+  private static Optional<String> subtypeName(Class<?> type) {
+    Stream<@Nullable Object> listed =
+        withSupertypes(type)
+            .flatMap(
+                at ->
+                    valueOf(at, "JsonSubTypes") instanceof Annotation[] all
+                        ? Stream.of(all)
+                        : Stream.<Annotation>empty())
+            .filter(subtype -> type.equals(element(subtype, "value")))
+            .map(subtype -> element(subtype, "name"));
+    return firstName(Stream.concat(listed, Stream.ofNullable(valueOf(type, "JsonTypeName"))));
+  }
+
+  private static Stream<Class<?>> withSupertypes(Class<?> type) {
+    return Stream.concat(
+        Stream.of(type),
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+            .flatMap(StoredNames::withSupertypes));
+  }
+
+  /** Chooses by the alphabet, because reflection lists methods in no fixed order. */
+  private static Optional<String> firstName(Stream<@Nullable Object> names) {
+    return names
+        .map(name -> name instanceof String text ? text : "")
+        .filter(name -> !name.isEmpty())
+        .sorted()
+        .findFirst();
+  }
+
+  private static @Nullable Object valueOf(AnnotatedElement place, String annotation) {
+    for (Annotation present : place.getDeclaredAnnotations()) {
+      if (present.annotationType().getName().equals(JACKSON + annotation)) {
+        return element(present, "value");
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Object element(Annotation annotation, String name) {
+    try {
+      return annotation.annotationType().getMethod(name).invoke(annotation);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot read " + annotation, e);
+    }
+  }
+}

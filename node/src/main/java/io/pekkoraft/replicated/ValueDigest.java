@@ -1,0 +1,242 @@
+package io.pekkoraft.replicated;
+
+import io.pekkoraft.log.ChainHash;
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.ZoneId;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalAmount;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Currency;
+import java.util.Date;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import scala.Option;
+import scala.Product;
+import scala.math.ScalaNumber;
+
+/**
+ * Computes a 64-bit hash of a value's content. Equal values have equal digests in every process,
+ * whatever their serializer, the JDK, the sharing of references or the order of a set or map.
+ *
+ * <p>The digest also survives the edits of a class that leave its stored data valid. An object's
+ * digest is the sum of its fields, each under its {@linkplain StoredNames stored name}, so neither
+ * their order nor the name of the class counts. A field that is null, zero, false or empty adds
+ * nothing, so it can be introduced. A number counts by its value, and not by its type.
+ *
+ * <p>An object of a library that this class does not know adds nothing either, because its {@code
+ * hashCode} and {@code toString} may depend on the process.
+ *
+ * <p>Members store and exchange digests, so a release must not change the digest of any value.
+ */
+final class ValueDigest {
+  /** The digest of every value that is too large or too deeply nested. */
+  static final long UNKNOWN = 0x756E6B6E6F776EL;
+
+  /** The size above which no value is hashed. It bounds the time that a dense graph can take. */
+  static final long MAX_PARTS = 1 << 25;
+
+  private static final int MAX_DEPTH = 100;
+  private static final int CHARS_PER_PART = 64;
+  private static final long BACK_REFERENCE = 0x6379636C65L;
+
+  private final long mostParts;
+  private long parts;
+  private boolean isTooDeep;
+
+  /** An object whose fields are being hashed, and the objects that contain it. */
+  private record Path(Object owner, @Nullable Path outer) {}
+
+  /**
+   * @param mostParts the size above which {@link #digest} gives up. Each element of a collection,
+   *     each object that is not empty and every 64 characters count as one part
+   */
+  ValueDigest(long mostParts) {
+    this.mostParts = mostParts;
+  }
+
+  static long of(@Nullable Object value) {
+    return new ValueDigest(MAX_PARTS).digest(value);
+  }
+
+  /** Returns the digest, or {@link #UNKNOWN}. That choice also depends only on the content. */
+  long digest(@Nullable Object value) {
+    long digest = digest(value, null, 0);
+    return hasGivenUp() ? UNKNOWN : digest;
+  }
+
+  /** Returns the size of the value that was hashed. */
+  long parts() {
+    return parts;
+  }
+
+  private boolean hasGivenUp() {
+    return isTooDeep || parts > mostParts;
+  }
+
+  private long digest(@Nullable Object value, @Nullable Path path, int depth) {
+    if (value == null || hasGivenUp()) {
+      return 0;
+    } else if (value instanceof String text) {
+      parts += text.length() / CHARS_PER_PART;
+      return ofText(text);
+    } else if (value instanceof Number number && ValueClass.of(value).isOpaque()) {
+      return ofNumber(number);
+    } else if (value instanceof Boolean flag) {
+      return flag ? mix(-1) + 1 : 0;
+    } else if (value instanceof Enum<?> constant) {
+      return StoredNames.of(constant);
+    } else if (depth == MAX_DEPTH) {
+      isTooDeep = true;
+      return 0;
+    }
+    StoredNames names = StoredNames.ofClass(value);
+    return names.fields().isEmpty() || value instanceof Iterable || value instanceof Map
+        ? ofOther(value, names, path, depth + 1)
+        : ofFields(value, names, path, depth + 1);
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private long ofFields(Object value, StoredNames names, @Nullable Path outer, int depth) {
+    for (Path path = outer; path != null; path = path.outer()) {
+      if (path.owner() == value) {
+        return BACK_REFERENCE;
+      }
+    }
+    Path path = new Path(value, outer);
+    long sum = names.type();
+    for (StoredNames.Named field : names.fields()) {
+      long content = digest(ValueClass.read(field.field(), value), path, depth);
+      sum += content == 0 ? 0 : mix(field.name() + content);
+    }
+    parts += sum == 0 ? 0 : 1;
+    return sum;
+  }
+
+  @SuppressWarnings("JavaUtilDate") // the application has chosen that class
+  private long ofOther(Object value, StoredNames names, @Nullable Path path, int depth) {
+    if (value instanceof Map<?, ?> map) {
+      return ofElements(map.entrySet(), false, path, depth);
+    } else if (value instanceof Map.Entry<?, ?> entry) {
+      return mix(digest(entry.getKey(), path, depth) + 1) + digest(entry.getValue(), path, depth);
+    } else if (value instanceof Collection<?> elements) {
+      return ofElements(elements, value instanceof List || value instanceof Deque, path, depth);
+    } else if (value instanceof Optional<?> optional) {
+      return optional.isEmpty() ? 0 : present(digest(optional.get(), path, depth));
+    } else if (value instanceof Option<?> option) {
+      return option.isEmpty() ? 0 : present(digest(option.get(), path, depth));
+    } else if (value.getClass().isArray()) {
+      return ofArray(value, path, depth);
+    } else if (ScalaValues.isCollection(value)) {
+      return digest(ScalaValues.asJava(value), path, depth);
+    } else if (value instanceof Product product && names.fields().isEmpty()) {
+      return ofProduct(product, path, depth);
+    } else if (value instanceof Date date) {
+      return mix(date.getTime());
+    } else if (ValueClass.of(value).isOpaque()) {
+      return hasStableText(value) ? ofText(value.toString()) : 0;
+    } else if (value instanceof Iterable<?> elements
+        && ValueClass.of(value).hasEquals()
+        && !(value instanceof Record)) {
+      // The fields of another library's collection may depend on the order of its changes.
+      long sum = 0;
+      for (var next = elements.iterator(); next.hasNext() && !hasGivenUp(); parts++) {
+        sum += mix(digest(next.next(), path, depth) + 1);
+      }
+      return sum;
+    }
+    return ofFields(value, names, path, depth);
+  }
+
+  private long ofElements(
+      Collection<?> elements, boolean isOrdered, @Nullable Path path, int depth) {
+    parts += elements.size();
+    long sum = 0;
+    for (var next = elements.iterator(); !hasGivenUp() && next.hasNext(); ) {
+      long element = digest(next.next(), path, depth) + 1;
+      sum = isOrdered ? mix(sum + mix(element)) : sum + mix(element);
+    }
+    return sum;
+  }
+
+  private long ofArray(Object array, @Nullable Path path, int depth) {
+    int length = Array.getLength(array);
+    parts += array instanceof byte[] ? length / CHARS_PER_PART : length;
+    if (array instanceof byte[] bytes) {
+      return length == 0 || hasGivenUp() ? 0 : ChainHash.xxh64(bytes, 0, length, 0);
+    }
+    long sum = 0;
+    for (int i = 0; i < length && !hasGivenUp(); i++) {
+      sum = mix(sum + mix(digest(Array.get(array, i), path, depth) + 1));
+    }
+    return sum;
+  }
+
+  /** Hashes a tuple, an {@code Either} or a case object. */
+  private long ofProduct(Product product, @Nullable Path path, int depth) {
+    long sum = ofText(product.productPrefix());
+    for (int i = 0; i < product.productArity(); i++) {
+      sum = mix(sum + digest(product.productElement(i), path, depth));
+    }
+    return sum;
+  }
+
+  private static long present(long content) {
+    return content == 0 ? 1 : content;
+  }
+
+  private static long ofNumber(Number number) {
+    if (number instanceof BigDecimal
+        || number instanceof BigInteger
+        || number instanceof ScalaNumber) {
+      BigDecimal exact = new BigDecimal(number.toString()).stripTrailingZeros();
+      boolean isLong = exact.scale() <= 0 && exact.precision() - (long) exact.scale() < 19;
+      return isLong ? mix(exact.longValue()) : ofText(exact.toString());
+    }
+    double real = number.doubleValue();
+    long whole = number.longValue();
+    return real == (double) whole ? mix(whole) : mix(mix(Double.doubleToLongBits(real)));
+  }
+
+  private static boolean hasStableText(Object value) {
+    return value instanceof TemporalAccessor
+        || value instanceof TemporalAmount
+        || value instanceof ZoneId
+        || value instanceof UUID
+        || value instanceof Character
+        || value instanceof CharSequence
+        || value instanceof URI
+        || value instanceof Currency
+        || value instanceof Locale
+        || value instanceof BitSet
+        || (value instanceof OptionalInt some && some.isPresent())
+        || (value instanceof OptionalLong any && any.isPresent())
+        || (value instanceof AtomicBoolean flag && flag.get());
+  }
+
+  static long ofText(String text) {
+    long hash = text.length();
+    for (int i = 0; i < text.length(); i++) {
+      hash = Long.rotateLeft((hash ^ text.charAt(i)) * 0x9E3779B97F4A7C15L, 29);
+    }
+    return mix(hash);
+  }
+
+  /** The finalizer of SplitMix64: a bijection that maps only 0 to 0. */
+  private static long mix(long value) {
+    long mixed = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
+    mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
+    return mixed ^ (mixed >>> 31);
+  }
+}

@@ -1,0 +1,192 @@
+package io.pekkoraft.replicated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import scala.Option;
+import scala.Tuple2;
+import scala.jdk.javaapi.CollectionConverters;
+
+class ValueDigestTest {
+  enum Size {
+    SMALL,
+    LARGE
+  }
+
+  enum Reordered {
+    LARGE,
+    SMALL
+  }
+
+  record Move(int from, int to) {}
+
+  record Renamed(long to, long from) {}
+
+  record Extended(int from, int to, @Nullable Long at, List<String> notes, boolean isLate) {}
+
+  record Granted() {}
+
+  record Denied() {}
+
+  static final class Name {
+    final String text;
+    @Nullable String upper;
+    int hash;
+
+    Name(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Name name && name.text.equals(text);
+    }
+
+    @Override
+    public int hashCode() {
+      return text.hashCode();
+    }
+  }
+
+  static final class Person {
+    final List<Person> friends = new ArrayList<>();
+    int age;
+  }
+
+  @Test
+  void values_that_differ_have_different_digests() {
+    List<Long> digests =
+        Stream.of(
+                0,
+                12,
+                21,
+                -12,
+                1.5,
+                Long.MAX_VALUE,
+                Long.MAX_VALUE - 1,
+                true,
+                "12",
+                "21",
+                new BigDecimal("1.2"),
+                new BigDecimal("1e999999999"),
+                Size.SMALL,
+                Size.LARGE,
+                new Move(1, 2),
+                new Move(2, 1),
+                new Move(0, 1),
+                new Move(1, 0),
+                new Granted(),
+                new Denied(),
+                List.of(0),
+                List.of(0, 0),
+                List.of(1, 2),
+                List.of(2, 1),
+                List.of(List.of(1), List.of(2)),
+                Set.of(1, 4),
+                Set.of(2, 3),
+                Map.of("a", 1, "b", 2),
+                Map.of("a", 2, "b", 1),
+                Map.of(1, 2),
+                Map.of(2, 1),
+                new byte[] {1, 2},
+                new byte[] {2, 1},
+                new int[] {3, 4},
+                Optional.of(0),
+                new Tuple2<>(1, 2),
+                new Tuple2<>(2, 1),
+                Instant.EPOCH,
+                LocalDate.of(2027, 3, 1),
+                LocalDate.of(2027, 1, 3),
+                new UUID(1, 2),
+                new Name("a"),
+                new Name("b"))
+            .map(ValueDigest::of)
+            .toList();
+
+    assertThat(digests).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void the_order_of_sets_and_maps_and_the_sharing_of_references_do_not_count() {
+    Move move = new Move(1, 2);
+
+    assertThat(digest(List.of(move, move))).isEqualTo(digest(List.of(move, new Move(1, 2))));
+    assertThat(digest(new LinkedHashSet<>(List.of(1, 2))))
+        .isEqualTo(digest(new LinkedHashSet<>(List.of(2, 1))));
+    assertThat(digest(new TreeMap<>(Map.of(1, 2, 3, 4)).descendingMap()))
+        .isEqualTo(digest(Map.of(1, 2, 3, 4)));
+    assertThat(digest(CollectionConverters.asScala(List.of(1, 2)).toList()))
+        .isEqualTo(digest(List.of(1L, 2L)));
+    assertThat(digest(Option.apply("a"))).isEqualTo(digest(Optional.of("a")));
+  }
+
+  @Test
+  void edits_that_keep_stored_data_valid_keep_the_digest() {
+    assertThat(digest(new Move(1, 2)))
+        .isEqualTo(digest(new Renamed(2, 1)))
+        .isEqualTo(digest(new Extended(1, 2, null, List.of(), false)))
+        .isNotEqualTo(digest(new Extended(1, 2, null, List.of(), true)));
+    assertThat(digest(Size.SMALL)).isEqualTo(digest(Reordered.SMALL));
+  }
+
+  @Test
+  void caches_and_unknown_objects_of_libraries_do_not_count() {
+    Name used = new Name("a");
+    used.upper = "A";
+    used.hash = 97;
+
+    assertThat(digest(used)).isEqualTo(digest(new Name("a")));
+    assertThat(digest(new Object())).isEqualTo(digest(new Object()));
+  }
+
+  @Test
+  void a_graph_with_cycles_is_hashed() {
+    assertThat(digest(couple(30))).isEqualTo(digest(couple(30))).isNotEqualTo(digest(couple(31)));
+  }
+
+  private static long digest(Object value) {
+    return ValueDigest.of(value);
+  }
+
+  private static Person couple(int age) {
+    Person one = new Person();
+    Person other = new Person();
+    other.age = age;
+    one.friends.add(other);
+    other.friends.add(one);
+    return one;
+  }
+
+  @Test
+  void a_value_that_is_too_large_or_too_deep_is_given_up() {
+    Object nested = 1;
+    for (int i = 0; i < 100_000; i++) {
+      nested = List.of(nested);
+    }
+
+    assertThat(digest(nested)).isEqualTo(ValueDigest.UNKNOWN);
+    assertThat(new ValueDigest(3).digest(List.of(1, 2, 3))).isEqualTo(digest(List.of(1, 2, 3)));
+    assertThat(new ValueDigest(2).digest(List.of(1, 2, 3))).isEqualTo(ValueDigest.UNKNOWN);
+    assertThat(digest(Collections.nCopies(Integer.MAX_VALUE, 1))).isEqualTo(ValueDigest.UNKNOWN);
+  }
+
+  @Test
+  void digests_are_the_same_in_every_release() {
+    assertThat(digest(List.of(new Move(1, 2), Map.of("a", 1.5), Size.LARGE, new Granted(), true)))
+        .isEqualTo(-3917087215970528998L);
+  }
+}
