@@ -860,6 +860,10 @@
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                 <skipXmlReport>true</skipXmlReport>
                 <skipHtmlReport>true</skipHtmlReport>
+                <excludes>
+                  <!-- Such a state gets no snapshot, and this kit needs snapshots. -->
+                  <exclude>io.pekkoraft.testkit.RaftTestKit#toleratingLossyStates()</exclude>
+                </excludes>
                 <overrideCompatibilityChangeParameters>
                   <!-- Said of every new class below a new interface. What is added to an offered interface is said of that one. -->
                   <overrideCompatibilityChangeParameter>

@@ -116,6 +116,7 @@ final class ArchitectureTest {
           "spread",
           "node",
           "api", // public API types are exempt, so this layer holds only their helpers
+          "values",
           "client",
           "observe",
           "transport",

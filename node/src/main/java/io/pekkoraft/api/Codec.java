@@ -3,6 +3,7 @@ package io.pekkoraft.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.values.SerializationCodec;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -40,7 +41,8 @@ public interface Codec<T> {
 
   /**
    * Returns a codec that uses Pekko Serialization, as messages between actors do. It handles
-   * strings, numbers and every class that is bound to a serializer.
+   * strings, numbers and every class that is bound to a serializer. Structures and {@link
+   * TypedRaftClient} refuse a value that the serializer would read back changed.
    *
    * @param system the actor system of this process. All processes that use the codec need the same
    *     serializers

@@ -3,6 +3,8 @@ package io.pekkoraft.api;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.values.ChangedValueException;
+import io.pekkoraft.values.UnchangedValues;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +86,10 @@ public final class TypedRaftClient<C, Q, A> {
       return rejected("the command cannot be written: " + e);
     }
     try {
-      var unused = codecs.commands().fromBytes(bytes);
+      UnchangedValues.requireSame(codecs.commands(), command, codecs.commands().fromBytes(bytes));
+    } catch (ChangedValueException e) {
+      ApplicationErrors.report("a command cannot be encoded", e);
+      return rejected("the command " + e.getMessage());
     } catch (UnsupportedOperationException writesOnly) {
       // An encode-only codec is allowed, because earlier releases never decoded at the client.
     } catch (Throwable e) {
@@ -110,7 +115,7 @@ public final class TypedRaftClient<C, Q, A> {
       Q query, ReadConsistency consistency, Duration timeout) {
     byte[] bytes;
     try {
-      bytes = Objects.requireNonNull(codecs.queries().toBytes(query), "the codec returned null");
+      bytes = UnchangedValues.toBytes(codecs.queries(), query);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       ApplicationErrors.report("a query cannot be encoded", e);

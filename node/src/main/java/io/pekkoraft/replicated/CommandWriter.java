@@ -1,13 +1,13 @@
 package io.pekkoraft.replicated;
 
 /**
- * Serializes commands, and checks that they can be read back, because an unreadable command would
+ * Serializes commands, and checks that they can be read back unchanged. An unreadable command would
  * stop the members.
  */
 record CommandWriter(Handlers<?> handlers, SerializedValues values) {
 
   /**
-   * @throws IllegalArgumentException if the command has no handler, or cannot be read back
+   * @throws IllegalArgumentException if the command has no handler, or does not come back as it is
    */
   byte[] write(Object command) {
     int version = handlers.versionNeededBy(command.getClass());
@@ -17,8 +17,6 @@ record CommandWriter(Handlers<?> handlers, SerializedValues values) {
               .formatted(command.getClass().getName()));
     }
     return RequestLayout.command(
-        version,
-        values.writeReadable(
-            "the command", command, copy -> handlers.ofCommand(copy, version) != null));
+        version, values.writeCommand(command, copy -> handlers.ofCommand(copy, version) != null));
   }
 }

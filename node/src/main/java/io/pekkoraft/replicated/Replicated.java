@@ -102,7 +102,7 @@ public abstract class Replicated<S> {
    * Creates the state machine for one member. {@code PekkoRaft.start} calls this. Call it yourself
    * to start the group with a {@code RaftGroupSetup}.
    *
-   * @throws IllegalArgumentException if the empty state cannot be serialized and read back, or the
+   * @throws IllegalArgumentException if the empty state does not survive its serializer, or the
    *     class of a command or query has no serializer; the message says what to do
    */
   public final StateMachine stateMachine(ActorSystem<?> system) {

@@ -101,7 +101,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     Class<?> type = Objects.requireNonNull(query, "query").getClass();
     byte[] value;
     try {
-      value = values.write("the query", query);
+      value = values.writeUnchanged("the query", query);
     } catch (UnserializableException e) {
       return rejected(type, e);
     }

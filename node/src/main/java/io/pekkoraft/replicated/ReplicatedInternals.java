@@ -65,11 +65,6 @@ public final class ReplicatedInternals {
     return new ReplicatedMachine<>(definition, system).checkingRefusals().throwingAtFindings();
   }
 
-  /** Like {@link #checkedStateMachine}, but does not throw if the round trip changes the state. */
-  public static StateMachine tolerantStateMachine(Replicated<?> definition, ActorSystem<?> system) {
-    return new ReplicatedMachine<>(definition, system).checkingRefusals();
-  }
-
   /** Returns a copy of the state of a machine that was created from a {@link Replicated}. */
   public static Object copyOfState(StateMachine machine) {
     return ((ReplicatedMachine<?>) machine).copyOfState();
@@ -112,6 +107,11 @@ public final class ReplicatedInternals {
 
   public static boolean isRefusal(byte[] result) {
     return ReplyLayout.isRefused(result);
+  }
+
+  /** Returns whether a result has no reply because its serializer would have changed it. */
+  public static boolean isWithheld(byte[] result) {
+    return ReplyLayout.isWithheld(result);
   }
 
   /** Returns the types of the queries that have a handler. */

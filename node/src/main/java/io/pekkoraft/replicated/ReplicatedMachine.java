@@ -95,8 +95,8 @@ final class ReplicatedMachine<S>
     values = new SerializedValues(system);
     roundTrip = new RoundTripCheck(name, values);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
+    state = asState(values.copyOfEmptyState(name, empty));
     String start = "'" + name + "' cannot start: ";
-    state = asState(values.read(STATE, values.writeReadable(start + STATE, empty)));
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
     onFinding =
         system.settings().setup().get(StrictStates.class).map(test -> test.onFinding).orElse(null);
@@ -316,11 +316,14 @@ final class ReplicatedMachine<S>
 
   private byte[] reply(Object reply) {
     try {
-      return ReplyLayout.replied(values.write("the reply", reply));
+      return ReplyLayout.replied(values.writeUnchanged("the reply", reply));
     } catch (UnserializableException e) {
       LOG.warn("'{}': {}", name, Printable.of(e.getMessage()));
       ApplicationErrors.report("a reply cannot be serialized", e);
-      return ReplyLayout.noReply(String.valueOf(e.getMessage()));
+      String why = String.valueOf(e.getMessage());
+      return e.isChange()
+          ? ReplyLayout.withheld(why, ReplyLayout.replied(values.write("the reply", reply)))
+          : ReplyLayout.noReply(why);
     }
   }
 
@@ -381,8 +384,8 @@ final class ReplicatedMachine<S>
   }
 
   /**
-   * Serializes the state and verifies that it is readable, because the log entries that could
-   * rebuild it are deleted after the snapshot.
+   * Serializes the state and verifies that it comes back unchanged, because the log entries that
+   * could rebuild it are deleted after the snapshot.
    */
   private CapturedState serialized() throws IOException {
     byte[] bytes;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 
 /** The bytes of replies; see "Replicated state" in {@code docs/format.md}. */
 final class ReplyLayout {
@@ -12,6 +13,12 @@ final class ReplyLayout {
   private static final byte NO_REPLY = (byte) 0xD2;
   private static final byte NOT_KEPT = (byte) 0xD3;
   private static final int MAX_TEXT_BYTES = 1024;
+
+  /** A byte that no UTF-8 text has. A digest follows it, in hexadecimal digits. */
+  private static final byte WITHHELD = (byte) 0xFF;
+
+  private static final int DIGITS = 2 * Long.BYTES;
+  private static final int WITHHELD_BYTES = 1 + DIGITS;
 
   private ReplyLayout() {}
 
@@ -27,6 +34,25 @@ final class ReplyLayout {
   /** Encodes the result of a handler that failed, or whose reply cannot be serialized. */
   static byte[] noReply(String why) {
     return failure(NO_REPLY, why);
+  }
+
+  /**
+   * Encodes the failure for a reply that would arrive changed. It has the digest of that reply,
+   * because another member may hold an equal reply in classes that survive the serializer.
+   */
+  static byte[] withheld(String why, byte[] reply) {
+    byte[] failure = noReply(why);
+    return ByteBuffer.allocate(failure.length + WITHHELD_BYTES)
+        .put(failure)
+        .put(WITHHELD)
+        .put(HexFormat.of().toHexDigits(digest(reply)).getBytes(UTF_8))
+        .array();
+  }
+
+  static boolean isWithheld(byte[] reply) {
+    return is(NO_REPLY, reply)
+        && reply.length > WITHHELD_BYTES
+        && reply[reply.length - WITHHELD_BYTES] == WITHHELD;
   }
 
   /** Encodes the placeholder for a reply that a member has no room to keep. */
@@ -59,7 +85,8 @@ final class ReplyLayout {
   /** Returns why the reply has no value. */
   static String text(byte[] reply) {
     if (is(REFUSED, reply) || is(NO_REPLY, reply)) {
-      return new String(reply, 1, reply.length - 1, UTF_8);
+      return new String(
+          reply, 1, reply.length - 1 - (isWithheld(reply) ? WITHHELD_BYTES : 0), UTF_8);
     }
     return is(NOT_KEPT, reply)
         ? "the member had no room to keep its reply for a repeated request; use smaller replies,"
@@ -77,6 +104,9 @@ final class ReplyLayout {
   static long digest(byte[] reply) {
     if (is(NOT_KEPT, reply)) {
       return ByteBuffer.wrap(reply).getLong(1);
+    }
+    if (isWithheld(reply)) {
+      return HexFormat.fromHexDigitsToLong(new String(reply, reply.length - DIGITS, DIGITS, UTF_8));
     }
     if (!isReplied(reply) || SerializedValues.mayBeCompressed(reply, 1)) {
       return reply.length == 0 ? 0 : reply[0];

@@ -3,10 +3,13 @@ package io.pekkoraft.replicated;
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.callback.UserCode;
-import java.io.InvalidObjectException;
+import io.pekkoraft.values.ChangedValueException;
+import io.pekkoraft.values.ChangesInPlace;
+import io.pekkoraft.values.UnchangedValues;
 import java.io.NotSerializableException;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
@@ -29,6 +32,11 @@ final class SerializedValues {
 
     UnserializableException(String message, Throwable cause) {
       super(message, cause);
+    }
+
+    /** Whether the value can be written and read, but comes back changed. */
+    boolean isChange() {
+      return getCause() instanceof ChangedValueException;
     }
   }
 
@@ -76,24 +84,54 @@ final class SerializedValues {
     }
   }
 
-  /** Serializes a value and checks that it is readable, which Jackson does not guarantee. */
-  byte[] writeReadable(String role, Object value) {
-    return writeReadable(role, value, copy -> true);
+  /**
+   * Serializes a query or a reply, which is not read back if its class is known to survive.
+   *
+   * @throws UnserializableException also if the value would arrive changed. An unreadable value is
+   *     left to its receiver, which reports it
+   */
+  byte[] writeUnchanged(String role, Object value) {
+    byte[] bytes = write(role, value);
+    try {
+      UnchangedValues.require(codec, value, bytes);
+    } catch (ChangedValueException e) {
+      throw changed(role, e);
+    } catch (Throwable unreadable) {
+      UserCode.rethrowIfFatal(unreadable);
+    }
+    return bytes;
   }
 
   /**
-   * @param isUsable tests whether the deserialized copy can replace the value
+   * Serializes a command, which is always read back, because no member could pass over it.
+   *
+   * @param hasHandler tests the copy, which may equal the command although it has another class
    */
-  byte[] writeReadable(String role, Object value, Predicate<Object> isUsable) {
+  byte[] writeCommand(Object command, Predicate<Object> hasHandler) {
+    return writeAndCompare(
+        "the command",
+        command,
+        copy -> {
+          if (!hasHandler.test(copy)) {
+            throw new ClassCastException("it comes back as a " + copy.getClass().getName());
+          }
+          UnchangedValues.requireSame(codec, command, copy);
+        });
+  }
+
+  /** Serializes a state, and checks that its copy can replace it. */
+  byte[] writeState(String role, Object state, ChangesInPlace changes) {
+    return writeAndCompare(
+        role, state, copy -> UnchangedValues.requireSameState(state, copy, changes));
+  }
+
+  private byte[] writeAndCompare(String role, Object value, Consumer<Object> comparison) {
     byte[] bytes = write(role, value);
     try {
-      Object copy = codec.fromBytes(bytes);
-      if (!isUsable.test(copy)) {
-        throw new ClassCastException("it comes back as a " + copy.getClass().getName());
-      }
-      if (ScalaValues.isSingletonCase(value) && !value.equals(copy)) {
-        throw new InvalidObjectException(value + " comes back as another instance");
-      }
+      comparison.accept(codec.fromBytes(bytes));
+      return bytes;
+    } catch (ChangedValueException e) {
+      throw changed(role, e);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       String remedy =
@@ -106,7 +144,29 @@ final class SerializedValues {
               .formatted(role, value.getClass().getName(), remedy, e),
           e);
     }
-    return bytes;
+  }
+
+  private static UnserializableException changed(String role, ChangedValueException e) {
+    return new UnserializableException(role + " " + e.getMessage(), e);
+  }
+
+  /**
+   * Returns the copy of the empty state from which a member starts, so that no two members share an
+   * object.
+   */
+  Object copyOfEmptyState(String group, Object empty) {
+    String role = "'" + group + "' cannot start: the state";
+    try {
+      return read(role, writeState(role, empty, new ChangesInPlace()));
+    } catch (UnserializableException e) {
+      throw e.isChange()
+          ? new UnserializableException(
+              e.getMessage()
+                  + ". But if the group already has data, its log was applied to that copy. Then"
+                  + " change only the empty state, to what comes back, so that its results stay",
+              e)
+          : e;
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.values.ValueClass;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;

@@ -1,6 +1,8 @@
 package io.pekkoraft.replicated;
 
 import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.values.ScalaValues;
+import io.pekkoraft.values.ValueClass;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;

@@ -11,6 +11,7 @@ import io.pekkoraft.structures.Answer.Status;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Command.Condition;
 import io.pekkoraft.structures.Command.Update;
+import io.pekkoraft.values.UnchangedValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -265,7 +266,7 @@ public final class RaftMap<V> {
   /** Encodes a value, or returns a rejection if the codec fails. */
   private TypedOutcome<byte[]> write(V value) {
     return UserCode.<TypedOutcome<byte[]>>call(
-        () -> new TypedOutcome.Answered<>(0, Objects.requireNonNull(values.toBytes(value))),
+        () -> new TypedOutcome.Answered<>(0, UnchangedValues.toBytes(values, value)),
         thrown ->
             new TypedOutcome.Unanswered<>(
                 new Outcome.Rejected("the value cannot be written with this codec: " + thrown)));

@@ -84,12 +84,12 @@ class ScalaEnumCommandTest {
 
     @Override
     public byte[] toBinary(Object value) {
-      return new byte[0];
+      return new byte[value.getClass().isAnonymousClass() ? 0 : 1];
     }
 
     @Override
     public Object fromBinaryJava(byte[] bytes, @Nullable Class<?> manifest) {
-      return ON;
+      return bytes.length == 0 ? ON : new Switch();
     }
   }
 }

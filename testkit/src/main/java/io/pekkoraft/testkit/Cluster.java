@@ -500,7 +500,7 @@ public final class Cluster extends MessagesInHand {
           "the definition must keep the name '%s', because '%s' would be another group"
               .formatted(former.definition().name(), definition.name()));
     }
-    ReplicatedClients next = new ReplicatedClients(definition, system, former.isTolerant());
+    ReplicatedClients next = new ReplicatedClients(definition, system);
     var unused = next.newStateMachine(); // reports a missing serializer before the member is down
     step("give " + member + " another definition, a " + definition.getClass().getName());
     restart(member, next::newStateMachine);

@@ -336,23 +336,6 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy that tolerates lossy serialization of a {@link Replicated} state. By default, a
-   * test fails if the state differs after it was serialized and deserialized. Use this option only
-   * if that difference cannot affect the command handlers.
-   *
-   * @throws IllegalStateException if this kit runs no replicated state
-   */
-  public RaftTestKit toleratingLossyStates() {
-    ReplicatedClients clients = ReplicatedClients.required(replicated);
-    RaftTestKit copy = copy();
-    ReplicatedClients tolerant =
-        new ReplicatedClients(clients.definition(), clients.system(), true);
-    copy.replicated = tolerant;
-    copy.newStateMachine = member -> tolerant.newStateMachine();
-    return copy;
-  }
-
-  /**
    * Like {@link #commands}, for a {@link Replicated} state: the function returns the application's
    * command objects instead of bytes.
    *

@@ -23,6 +23,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,12 +36,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a "lossy" replicated state in simulated processes. Such a state changes when Jackson writes
- * it and reads it back, so a member that is restored from a snapshot computes different results. A
- * member is "outvoted" if a majority agrees on results that differ from its own.
+ * it and reads it back. If the loss is in a transient field, which no check sees, a member that is
+ * restored from a snapshot computes different results. A member is "outvoted" if a majority agrees
+ * on results that differ from its own.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -48,7 +51,13 @@ final class LossyStateTest {
   private static final List<String> NAMES =
       List.of("zoe", "ann", "max", "bob", "eve", "kim", "joe", "ida");
 
-  record Lines(Map<String, Set<String>> lists) implements Ledger.Json {}
+  /** The line whose set is ordered, which Jackson loses. */
+  private static final String ORDERED = "cake";
+
+  static final class Lines implements Ledger.Json {
+    final Map<String, Set<String>> lists = new HashMap<>();
+    final transient Set<String> arrivals = new LinkedHashSet<>();
+  }
 
   /**
    * Adds a person to a waiting line. A line with an empty name is stored under the key null, which
@@ -67,7 +76,7 @@ final class LossyStateTest {
 
     @Override
     protected Lines emptyState() {
-      return new Lines(new HashMap<>());
+      return new Lines();
     }
 
     @Override
@@ -77,15 +86,18 @@ final class LossyStateTest {
               Join.class,
               (state, join) -> {
                 String key = join.line().isEmpty() ? null : join.line();
-                state.lists().computeIfAbsent(key, any -> new LinkedHashSet<>()).add(join.name());
+                Set<String> empty = ORDERED.equals(key) ? new LinkedHashSet<>() : new HashSet<>();
+                state.lists.computeIfAbsent(key, any -> empty).add(join.name());
+                state.arrivals.add(join.name());
                 return Update.of(state, join.name());
               })
           .onCommand(
               Serve.class,
               (state, serve) -> {
-                var line = Objects.requireNonNull(state.lists().get("tea")).iterator();
-                String first = line.next();
-                line.remove();
+                Set<String> line = Objects.requireNonNull(state.lists.get("tea"));
+                String first = (state.arrivals.isEmpty() ? line : state.arrivals).iterator().next();
+                line.remove(first);
+                state.arrivals.remove(first);
                 return Update.of(state, first);
               })
           .onCommand(Close.class, (state, close) -> Update.of(emptyState(), "closed"));
@@ -147,10 +159,6 @@ final class LossyStateTest {
       group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
       transfer(group, restored);
-      assertThat(group.cluster.others(restored))
-          .as("the serialization round trip reveals the change before any result differs")
-          .allSatisfy(at -> assertThat(group.status(at).reason()).contains("lists[*]"));
-
       ask(group, restored, new Serve());
       group.cluster.elapse(Duration.ofSeconds(1));
       assertThat(group.cluster.others(restored))
@@ -198,12 +206,13 @@ final class LossyStateTest {
       String config) {
     try (ThreeMembers group = asInProduction(config)) {
       ask(group, "a", new Close());
-      ask(group, "a", new Join("tea", "zoe"));
+      ask(group, "a", new Join(ORDERED, "zoe"));
       group.cluster.elapse(Duration.ofSeconds(3));
       for (String at : group.cluster.names()) {
         assertThat(group.ask(at, RaftMember::why).toString())
             .contains("Lines.lists[*]", "comes back as a java.util.HashSet", "Declare");
         assertThat(RaftHealth.of(group.status(at)).ready()).isTrue();
+        assertThat(RaftHealth.of(group.status(at)).reason()).contains("no snapshot", "lists[*]");
       }
 
       ask(group, "a", new Close());
@@ -226,17 +235,34 @@ final class LossyStateTest {
   }
 
   @Test
-  void a_command_repairs_an_unserializable_state_after_the_log_has_filled_and_all_have_restarted() {
+  void a_snapshot_that_would_change_the_state_does_not_replace_the_log() {
+    try (ThreeMembers group = asInProduction("")) {
+      NAMES.forEach(name -> ask(group, "a", new Join(ORDERED, name)));
+      ask(group, "a", new Join("tea", "zoe"));
+      group.cluster.elapse(Duration.ofMillis(100));
+      for (String at : group.cluster.names()) {
+        assertThatThrownBy(() -> group.ask(at, member -> member.snapshot(ThreeMembers.TIMEOUT)))
+            .hasStackTraceContaining("Lines.lists[*]");
+      }
+      group.restartAll();
+      assertThat(ask(group, "b", new Serve())).isEqualTo("zoe");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', Null key", ORDERED + ", Declare it"})
+  void a_command_repairs_the_state_after_the_log_has_filled_and_all_have_restarted(
+      String line, String report) {
     String small = "pekko-raft { retained-log-bytes = 8 KiB, snapshots.kept-log-bytes = 0 }";
     try (ThreeMembers group = asInProduction(small)) {
-      ask(group, "a", new Join("", "zoe"));
+      ask(group, "a", new Join(line, "zoe"));
       assertThatThrownBy(
               () -> {
                 for (int i = 0; i < 1_000; i++) {
                   ask(group, "a", new Join("tea", "z".repeat(500)));
                 }
               })
-          .hasMessageContainingAll("not done", "Null key", "retained-log-bytes");
+          .hasMessageContainingAll("not done", report, "retained-log-bytes");
       group.cluster.elapse(Duration.ofSeconds(1));
       assertThat(ask(group, "a", new Join("tea", "ann"))).isEqualTo("ann");
 
@@ -251,11 +277,11 @@ final class LossyStateTest {
   void both_test_kits_fail_at_the_command_that_makes_the_state_lossy() {
     try (ThreeMembers group = new ThreeMembers(kit)) {
       Cluster cluster = RaftTestKit.replicating(new Waiting(), group.cluster.system("a")).start();
-      assertThatThrownBy(() -> cluster.ask("a", new Join("tea", "zoe")))
+      assertThatThrownBy(() -> cluster.ask("a", new Join(ORDERED, "zoe")))
           .isInstanceOf(AssertionError.class)
           .hasMessageContainingAll("Lines.lists[*]", "Join");
 
-      assertThatThrownBy(() -> ask(group, "a", new Join("tea", "zoe")))
+      assertThatThrownBy(() -> ask(group, "a", new Join(ORDERED, "zoe")))
           .isInstanceOf(AssertionError.class)
           .hasMessageContainingAll("Lines.lists[*]", "Join");
     }

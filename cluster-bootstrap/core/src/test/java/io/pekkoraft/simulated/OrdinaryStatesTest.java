@@ -15,11 +15,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,8 +57,6 @@ final class OrdinaryStatesTest {
       AtomicLong counter,
       Map<Long, Double> rates) {}
 
-  record Seen(Set<String> names) implements Ledger.Json {}
-
   /** Scala's {@code Map[String, Long]}, as Jackson sees it. */
   record Balances(scala.collection.immutable.Map<String, Object> all) implements Ledger.Json {}
 
@@ -70,13 +66,9 @@ final class OrdinaryStatesTest {
   }
 
   private static <S> void run(S empty, UnaryOperator<S> handler) {
-    run(empty, handler, kit -> kit);
-  }
-
-  private static <S> void run(S empty, UnaryOperator<S> handler, UnaryOperator<RaftTestKit> with) {
     ReplicatedValue<String, S> definition =
         Replicated.of("state", empty, String.class, (state, command) -> handler.apply(state));
-    Cluster cluster = with.apply(RaftTestKit.replicating(definition, SERIALIZERS.system())).start();
+    Cluster cluster = RaftTestKit.replicating(definition, SERIALIZERS.system()).start();
     for (int i = 0; i < 2; i++) {
       var reply = cluster.ref("a", definition).ask("go").toCompletableFuture();
       cluster.elapse(Duration.ofSeconds(5));
@@ -131,12 +123,5 @@ final class OrdinaryStatesTest {
 
   private static Balances balances(Map<String, Object> all) {
     return new Balances(scala.collection.immutable.Map.from(CollectionConverters.asScala(all)));
-  }
-
-  @Test
-  void a_test_can_tolerate_a_state_that_serialization_changes_harmlessly() {
-    UnaryOperator<Seen> add = state -> new Seen(new LinkedHashSet<>(List.of("ann", "bob")));
-    assertThatThrownBy(() -> run(new Seen(Set.of()), add)).hasMessageContaining("Seen.names");
-    run(new Seen(Set.of()), add, RaftTestKit::toleratingLossyStates);
   }
 }

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftHealth;
@@ -19,13 +20,13 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.Readiness;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.replicated.ReplicatedRef;
-import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.replicated.Update;
 import io.pekkoraft.simulated.Ledger.Add;
 import io.pekkoraft.simulated.Ledger.Amounts;
@@ -38,16 +39,17 @@ import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -338,8 +340,8 @@ final class ReplicatedStateTest {
 
   @Test
   void a_command_that_reuses_an_idempotency_key_with_other_bytes_is_reported_as_possibly_done() {
-    var here = new Ledger.AddEach(new LinkedHashSet<>(List.of(1L, 2L)));
-    var there = new Ledger.AddEach(new LinkedHashSet<>(List.of(2L, 1L)));
+    var here = new Ledger.AddEach(new HashSet<>(List.of(1L, 17L))); // one bucket, so two orders
+    var there = new Ledger.AddEach(new HashSet<>(List.of(17L, 1L)));
     long sum = shared.call("a", ref -> ref.askOnce("order-2", LIMIT, here));
     var failure =
         (RaftRequestException) shared.thrown("b", ref -> ref.askOnce("order-2", LIMIT, there));
@@ -524,12 +526,12 @@ final class ReplicatedStateTest {
     assertThat(warningsOf(new Untyped("none"), new Untyped(1L)))
         .singleElement()
         .asString()
-        .contains("Untyped", "is not equal");
+        .contains("Untyped.count", "no snapshot can be written");
     assertThat(warningsOf(new Untyped("none"), new Untyped(1))).isEmpty();
     assertThat(warningsOf(new Raw(new byte[0]), new Raw(new byte[1]))).isEmpty();
   }
 
-  /** Returns the warnings of a state machine that changes its state and writes two snapshots. */
+  /** Returns the warnings of a state machine that changes its state and checks it twice. */
   private <S> List<String> warningsOf(S empty, S next) {
     var definition = Replicated.of("x", empty, Long.class, (state, command) -> next);
     Logger log = (Logger) LoggerFactory.getLogger(Replicated.class);
@@ -543,11 +545,10 @@ final class ReplicatedStateTest {
       StateMachine machine = definition.stateMachine(system);
       machine.apply(
           unusedContext(), ReplicatedInternals.commandWriter(definition, system).apply(1L));
-      machine.writeSnapshot(OutputStream.nullOutputStream());
-      machine.writeSnapshot(OutputStream.nullOutputStream());
+      events.list.clear(); // the reply is the state too
+      ((CheckedState) machine).check();
+      ((CheckedState) machine).check();
       return events.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     } finally {
       log.setAdditive(true);
       log.setLevel(null);
@@ -566,7 +567,8 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_member_stops_applying_if_a_value_has_another_type_after_a_restore() {
+  void a_member_stops_applying_if_a_snapshot_of_an_earlier_release_has_changed_a_type()
+      throws IOException {
     var definition =
         Replicated.of(
             "group",
@@ -574,37 +576,15 @@ final class ReplicatedStateTest {
             Long.class,
             (state, more) ->
                 new Untyped(state.count() instanceof String ? more : (Long) state.count() + more));
-    IdentityHashMap<ActorSystem<?>, ReplicatedValueRef<Long, Untyped>> refs =
-        new IdentityHashMap<>();
-    try (ThreeMembers group =
-        new ThreeMembers(
-            ApplicationTestKit.of(
-                    system -> refs.put(system, PekkoRaft.get(system).start(definition)))
-                .toleratingLossyStates()
-                .config(Ledger.BINDING))) {
-      ApplicationCluster cluster = group.cluster;
-      cluster.expectError(ClassCastException.class);
-      String leader = Objects.requireNonNull(group.status("a").leader()).value();
-      String follower = cluster.others(leader).get(0);
-      var ref = Objects.requireNonNull(refs.get(cluster.system(leader)));
-      group.ask(leader, member -> ref.ask(1L));
-      cluster.elapse(Duration.ofSeconds(1));
-      group.ask(follower, member -> member.snapshot(LIMIT));
-      cluster.elapse(Duration.ofSeconds(1));
-      cluster.crash(follower);
-      cluster.start(follower);
-      group.ask(follower, member -> member.whenReady(LIMIT));
-      long ownSnapshot = group.status(follower).snapshotIndex();
-      assertThat(ownSnapshot).isPositive();
-
-      group.ask(leader, member -> ref.ask(1L));
-      cluster.elapse(Duration.ofSeconds(5));
-      var restored = Objects.requireNonNull(refs.get(cluster.system(follower)));
-      assertThat(group.ask(follower, member -> restored.state()).count()).isEqualTo(2);
-      assertThat(group.status(follower).snapshotIndex())
-          .as("the follower got a snapshot after it stopped applying")
-          .isGreaterThan(ownSnapshot);
-    }
+    ActorSystem<?> system = shared.cluster.system("a");
+    byte[] state = Codec.serialization(system, Object.class).toBytes(new Untyped(1L));
+    ByteBuffer snapshot = ByteBuffer.allocate(6 + state.length);
+    snapshot.put((byte) 0xE1).put((byte) 1).putInt(state.length).put(state);
+    StateMachine machine = definition.stateMachine(system);
+    machine.restore(new ByteArrayInputStream(snapshot.array()));
+    byte[] command = ReplicatedInternals.commandWriter(definition, system).apply(1L);
+    assertThatThrownBy(() -> machine.apply(unusedContext(), command))
+        .hasMessageContaining("may have come back with another type");
   }
 
   @Test

@@ -9,7 +9,6 @@ import ch.qos.logback.core.read.ListAppender;
 import com.esotericsoftware.kryo.kryo5.Kryo;
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
-import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.replicated.Replicated;
@@ -26,7 +25,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
@@ -40,8 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies random commands to replicated states with various field types, while members take
  * snapshots, restart and change the leader. Each reply is compared with that of an unreplicated
- * reference state. A reply may differ only after a serialization warning has been logged. {@code
- * -Draft.states.seeds=N} runs more seeds.
+ * reference state. {@code -Draft.states.seeds=N} runs more seeds.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -105,25 +102,19 @@ final class SerializedStatesTest {
   }
 
   @Test
-  void with_jackson_a_warning_is_logged_before_the_first_wrong_reply() {
-    long diverged =
-        LongStream.range(0, SEEDS)
-            .filter(
-                seed -> {
-                  List<Part> parts = new ArrayList<>(harmless(seed).subList(0, 2));
-                  parts.add(LOSSY.get((int) seed % LOSSY.size()));
-                  boolean differs = run(seed, "jackson-cbor", parts);
-                  assertThat(warnings.list).as("seed %d with %s", seed, parts).isNotEmpty();
-                  return differs;
-                })
-            .count();
-    assertThat(diverged).as("runs with a wrong reply").isPositive();
+  void with_jackson_a_lossy_state_is_reported_and_gives_no_wrong_reply() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      List<Part> parts = new ArrayList<>(harmless(seed).subList(0, 2));
+      parts.add(LOSSY.get(seed % LOSSY.size()));
+      run(seed, "jackson-cbor", parts);
+      assertThat(warnings.list).as("seed %d with %s", seed, parts).isNotEmpty();
+    }
   }
 
   @Test
   void with_jackson_states_that_survive_serialization_give_correct_replies_and_no_warning() {
     for (long seed = 0; seed <= SEEDS / 4; seed++) {
-      assertThat(run(seed, "jackson-cbor", harmless(seed))).isFalse();
+      run(seed, "jackson-cbor", harmless(seed));
       assertThat(warnings.list).as("seed %d", seed).isEmpty();
     }
   }
@@ -131,7 +122,7 @@ final class SerializedStatesTest {
   @Test
   void with_kryo_all_states_give_correct_replies_and_no_warning() {
     for (long seed = 0; seed <= SEEDS / 4; seed++) {
-      assertThat(run(seed, "kryo", List.of(Part.values()))).isFalse();
+      run(seed, "kryo", List.of(Part.values()));
       assertThat(warnings.list).as("seed %d", seed).isEmpty();
     }
   }
@@ -143,8 +134,7 @@ final class SerializedStatesTest {
     return parts;
   }
 
-  /** Returns whether any reply differed from that of the reference state. */
-  private boolean run(long seed, String serializer, List<Part> parts) {
+  private void run(long seed, String serializer, List<Part> parts) {
     warnings.list.clear();
     Random random = new Random(seed);
     IdentityHashMap<ActorSystem<?>, ReplicatedRef<Parts>> refs = new IdentityHashMap<>();
@@ -170,32 +160,23 @@ final class SerializedStatesTest {
         Part part = parts.get(random.nextInt(parts.size()));
         Step step = new Step(part, "" + random.nextInt(100, 1000), random.nextInt(3) == 0);
         var ref = Objects.requireNonNull(refs.get(group.cluster.system(at)));
-        boolean isReported = !warnings.list.isEmpty();
-        String reply = group.ask(at, member -> ref.ask(step));
-        if (!reply.equals(DrawnState.run(reference, step))) {
-          assertThat(isReported)
-              .as("seed %d: %s gave %s without a warning", seed, step, reply)
-              .isTrue();
-          return true;
-        }
+        assertThat(group.<String>ask(at, member -> ref.ask(step)))
+            .as("seed %d: %s", seed, step)
+            .isEqualTo(DrawnState.run(reference, step));
       }
       group.cluster.elapse(Duration.ofSeconds(1));
       assertThat(group.cluster.names())
           .allMatch(at -> !warnings.list.isEmpty() || group.status(at).reason().isEmpty());
-      return false;
     }
   }
 
   /**
    * Restarts a member from a snapshot, and usually makes it the leader. A failed snapshot is
-   * ignored, because the state may not be serializable at the moment.
+   * ignored, because the state may not survive its serializer at the moment.
    */
   private static void restoreAndLead(ThreeMembers group, String at, Random random) {
     group.ask(at, member -> member.snapshot(ThreeMembers.TIMEOUT).exceptionally(refused -> 0L));
     group.cluster.elapse(Duration.ofMillis(100));
-    if (group.status(at).reason().contains(StatusPhrases.OUTVOTED)) {
-      return; // it would not become ready again
-    }
     group.cluster.crash(at);
     group.cluster.start(at);
     group.ask(at, member -> member.whenReady(ThreeMembers.TIMEOUT));

@@ -15,10 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Creates the state machines and handles of a replicated state in a simulation.
  *
  * @param system provides the serializers and the default timeout. No member runs in it
- * @param isTolerant whether a state may come back changed from its serializer
  */
-public record ReplicatedClients(
-    Replicated<?> definition, ActorSystem<?> system, boolean isTolerant) {
+public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system) {
 
   private static final Config LOCAL =
       ConfigFactory.parseString(
@@ -35,10 +33,6 @@ public record ReplicatedClients(
 
   /** The actor system that all tests share. It opens no port, and does not keep the JVM alive. */
   private static @Nullable ActorSystem<?> shared;
-
-  public ReplicatedClients(Replicated<?> definition, ActorSystem<?> system) {
-    this(definition, system, false);
-  }
 
   /** Creates an instance that uses the serializers of the test's {@code application.conf}. */
   public static synchronized ReplicatedClients of(Replicated<?> definition) {
@@ -67,9 +61,7 @@ public record ReplicatedClients(
   }
 
   public StateMachine newStateMachine() {
-    return isTolerant
-        ? ReplicatedInternals.tolerantStateMachine(definition, system)
-        : ReplicatedInternals.checkedStateMachine(definition, system);
+    return ReplicatedInternals.checkedStateMachine(definition, system);
   }
 
   /** Returns a function that describes a serialized command by its {@code toString}. */

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.compatibility;
 
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
@@ -64,6 +65,9 @@ final class ReplicatedBuild implements CheckedBuild {
   @Override
   public RecordedValue reply(byte[] result) {
     byte[] bytes = ReplicatedInternals.replyIn(result);
+    if (ReplicatedInternals.isWithheld(result)) {
+      throw new AssertionError(notSafe(ReplicatedInternals.whyNoReplyIn(result)));
+    }
     if (bytes == null) {
       return ReplicatedInternals.isRefusal(result) ? REFUSED : FAILED;
     }
@@ -73,7 +77,17 @@ final class ReplicatedBuild implements CheckedBuild {
 
   @Override
   public RecordedValue state(StateMachine machine) {
+    // The recording has only the copy, so an edit of what the copy lacks would go unnoticed.
+    CheckedState checked = (CheckedState) machine;
+    checked.check();
+    if (!checked.finding().isEmpty()) {
+      throw new AssertionError(notSafe(checked.finding()));
+    }
     return values.write(ReplicatedInternals.copyOfState(machine));
+  }
+
+  private String notSafe(String why) {
+    return "This build of '%s' is not safe: with the examples, %s".formatted(group(), why);
   }
 
   @Override

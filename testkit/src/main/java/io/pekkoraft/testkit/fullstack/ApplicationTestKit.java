@@ -197,7 +197,8 @@ public final class ApplicationTestKit {
   /**
    * Returns a copy that tolerates lossy serialization of a replicated state. By default, a test
    * fails if the state differs after it was serialized and deserialized. With this option, the
-   * members only report the difference in their status, as in production.
+   * members keep their logs instead of writing snapshots, and say so in their status, as in
+   * production.
    */
   public ApplicationTestKit toleratingLossyStates() {
     ApplicationTestKit copy = copy();

@@ -1,9 +1,10 @@
-package io.pekkoraft.api;
+package io.pekkoraft.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.Limits;
 import java.io.NotSerializableException;
@@ -20,15 +21,20 @@ import org.slf4j.LoggerFactory;
 /**
  * A codec that uses Pekko Serialization. The layout is the serializer's id (4 bytes,
  * little-endian), the manifest (text), and the serialized value.
+ *
+ * <p>{@link #toBytes} does not apply {@link UnchangedValues}, because a state machine may call it
+ * while it applies a command, where an exception would stop the member.
  */
-final class SerializationCodec<T> implements Codec<T> {
+public final class SerializationCodec<T> implements Codec<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Codec.class);
   private static final String MANIFEST = "manifest";
+  private static final String PEKKO = "org.apache.pekko.";
 
   private final Serialization serialization;
   private final Class<T> type;
+  private final UnchangedValues unchanged = new UnchangedValues(this::hasTrustedSerializer);
 
-  SerializationCodec(ActorSystem<?> system, Class<T> type) {
+  public SerializationCodec(ActorSystem<?> system, Class<T> type) {
     this.serialization = SerializationExtension.get(system);
     this.type = type;
     if (isConcrete() && !isBound()) {
@@ -54,11 +60,21 @@ final class SerializationCodec<T> implements Codec<T> {
     }
   }
 
+  /** Pekko's own serializer of texts replaces half of a surrogate pair. */
+  private boolean hasTrustedSerializer(Object value) {
+    return !(value instanceof String)
+        && serialization.findSerializerFor(value).getClass().getName().startsWith(PEKKO);
+  }
+
+  UnchangedValues unchanged() {
+    return unchanged;
+  }
+
   @Override
   public byte[] toBytes(T value) {
     Serializer serializer = serialization.findSerializerFor(value);
     byte[] manifest = Serializers.manifestFor(serializer, value).getBytes(UTF_8);
-    byte[] written = serialization.serialize(value).get();
+    byte[] written = LargeStack.call(() -> serialization.serialize(value).get());
     int header = Integer.BYTES + Output.varIntLength(manifest.length, true) + manifest.length;
     byte[] bytes = new byte[header + written.length];
     Output output = new Output(bytes);
@@ -73,10 +89,9 @@ final class SerializationCodec<T> implements Codec<T> {
     Input input = new Input(bytes);
     int serializer = input.readInt();
     String manifest = Fields.readText(input, MANIFEST, Limits.MAX_REASON_BYTES);
+    byte[] written = input.readBytes(Fields.remaining(input));
     Object value =
-        serialization
-            .deserialize(input.readBytes(Fields.remaining(input)), serializer, manifest)
-            .get();
+        LargeStack.call(() -> serialization.deserialize(written, serializer, manifest).get());
     if (!type.isInstance(value)) {
       throw new IllegalArgumentException(
           "expected a "

@@ -1,13 +1,18 @@
-package io.pekkoraft.replicated;
+package io.pekkoraft.values;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param isMutable whether an instance is known to allow changes in place
  * @param fields the instance fields, or an empty list if the class is opaque
  */
-record ValueClass(
+public record ValueClass(
     boolean isOpaque,
     boolean isMutable,
     boolean hasEquals,
@@ -31,6 +36,9 @@ record ValueClass(
   private static final Pattern READ_ONLY =
       Pattern.compile(".*(Immutable|Unmodifiable|Empty|Singleton|Copies).*");
 
+  private static final Set<Class<?>> IDENTIFYING =
+      Set.of(String.class, Long.class, Integer.class, UUID.class, byte[].class);
+
   private static final ClassValue<ValueClass> KNOWN =
       new ClassValue<>() {
         @Override
@@ -39,7 +47,7 @@ record ValueClass(
         }
       };
 
-  static ValueClass of(Object value) {
+  public static ValueClass of(Object value) {
     return KNOWN.get(value.getClass());
   }
 
@@ -62,7 +70,7 @@ record ValueClass(
         Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
     boolean isMutable =
         isCollection
-            ? type.getName().startsWith("java.util.")
+            ? (type.getName().startsWith("java.util.") || HashMap.class.isAssignableFrom(type))
                 && !READ_ONLY.matcher(type.getName()).matches()
             : readable.stream().anyMatch(ValueClass::isVariable);
     return new ValueClass(
@@ -91,12 +99,24 @@ record ValueClass(
     }
   }
 
-  static @Nullable Object read(Field field, Object owner) {
+  public static @Nullable Object read(Field field, Object owner) {
     try {
       return field.get(owner);
     } catch (IllegalAccessException impossible) {
       throw new IllegalStateException(impossible);
     }
+  }
+
+  /** Returns a hash of those fields of the object that are texts, whole numbers, ids or bytes. */
+  static int roughHash(Object value) {
+    Stream<@Nullable Object> fields =
+        of(value).fields().stream()
+            .filter(field -> !Modifier.isTransient(field.getModifiers()))
+            .map(field -> read(field, value));
+    return Arrays.deepHashCode(
+        Stream.concat(Stream.of(value), fields)
+            .filter(part -> part != null && IDENTIFYING.contains(part.getClass()))
+            .toArray());
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.pekkoraft.replicated;
+package io.pekkoraft.values;
 
 import java.util.IdentityHashMap;
 
@@ -8,14 +8,14 @@ import java.util.IdentityHashMap;
  * TreeMap} that is read back as a {@code LinkedHashMap} has the right order until a key is added to
  * it.
  */
-final class ChangesInPlace {
+public final class ChangesInPlace {
   private record Seen(int content, boolean hasChanged) {}
 
   private IdentityHashMap<Object, Seen> before = new IdentityHashMap<>();
   private IdentityHashMap<Object, Seen> now = new IdentityHashMap<>();
   private boolean isStateReplaced;
 
-  void stateIsReplaced() {
+  public void stateIsReplaced() {
     isStateReplaced = true;
   }
 

@@ -1,6 +1,7 @@
-package io.pekkoraft.replicated;
+package io.pekkoraft.values;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,10 +13,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import scala.Option;
@@ -58,7 +62,7 @@ class CopyComparisonTest {
         .startsWith("Box.item{*}.item is a java.lang.Long, and comes back as a java.lang.Integer");
     assertThat(found(Optional.of("a"), Optional.empty())).startsWith("Box.item is lost");
     assertThat(found(List.of(1), List.of())).contains("other elements");
-    assertThat(found(Set.of(1, 2), Set.of())).contains("do not come back equal");
+    assertThat(found(Set.of(1, 2), Set.of())).contains("other elements");
     assertThat(found(Set.of(1), List.of(1))).contains("comes back as a");
     assertThat(found(new AtomicLong(1), new AtomicLong(0))).contains("another value");
     assertThat(found(new byte[] {1}, new byte[] {2})).contains("another value");
@@ -72,6 +76,66 @@ class CopyComparisonTest {
     assertThat(found(linked, new LinkedHashSet<>(List.of(1, 2)))).contains("another order");
     assertThat(found(new TreeSet<Integer>(Comparator.reverseOrder()), new TreeSet<>()))
         .contains("comparator");
+  }
+
+  @Test
+  void a_state_is_reported_if_its_copy_would_treat_new_elements_otherwise() {
+    assertThat(found(new PriorityQueue<Long>(Comparator.reverseOrder()), new PriorityQueue<>()))
+        .contains("comparator");
+    assertThat(found(new LinkedHashMap<>(4, 1, true), new LinkedHashMap<>()))
+        .contains("access order");
+    assertThat(found(new Newest(), new LinkedHashMap<>())).contains("evicts nothing");
+  }
+
+  private static final class Newest extends LinkedHashMap<String, String> {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
+      return size() > 1;
+    }
+  }
+
+  @Test
+  void a_message_needs_only_the_order_that_it_has() {
+    Set<Integer> one = new LinkedHashSet<>(List.of(1));
+    assertThat(CopyComparison.differences(one, new HashSet<>(one), null)).isEmpty();
+    Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    anyCase.put("a", 1);
+    assertThat(CopyComparison.differences(anyCase, new LinkedHashMap<>(anyCase), null)).hasSize(1);
+
+    Set<Integer> two = new LinkedHashSet<>(List.of(2, 1));
+    Two copy = new Two(new LinkedHashSet<>(two), new HashSet<>(two));
+    assertThat(CopyComparison.differences(new Two(two, two), copy, null).toString())
+        .contains("Two.right", "loses its order");
+  }
+
+  @Test
+  void keys_without_equals_are_matched_by_their_content() {
+    assertThat(found(accounts(20_000, 0), accounts(20_000, 0))).isEmpty();
+    assertThat(found(accounts(20_000, 0), accounts(20_000, 1))).startsWith("Box.item{*}.balance");
+  }
+
+  private static Set<Account> accounts(int count, int first) {
+    return IntStream.range(first, first + count)
+        .mapToObj(balance -> new Account(balance, 0))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void a_value_is_refused_if_a_large_stack_might_not_hold_it() {
+    UnchangedValues.requireSameState(nested(5_000), nested(5_000), changes);
+    assertThatThrownBy(
+            () -> UnchangedValues.requireSameState(nested(5_001), nested(5_001), changes))
+        .hasMessageContaining("nested too deeply");
+  }
+
+  private static Object nested(int levels) {
+    Object value = new Object();
+    for (int level = 0; level < levels; level++) {
+      value = new Box(value);
+    }
+    return value;
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.pekkoraft.replicated;
+package io.pekkoraft.values;
 
 import scala.Product;
 import scala.collection.Map;
@@ -12,7 +12,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * collections is too lenient: it treats a {@code Long} and an {@code Integer} as equal, although a
  * handler that unboxes the wrong one fails.
  */
-final class ScalaValues {
+public final class ScalaValues {
 
   private ScalaValues() {}
 
@@ -27,12 +27,12 @@ final class ScalaValues {
         && value.getClass().isAnonymousClass();
   }
 
-  static boolean isCollection(Object value) {
+  public static boolean isCollection(Object value) {
     return value instanceof Map || value instanceof Set || value instanceof Seq;
   }
 
   /** Returns a Java view of a Scala map, set or sequence. */
-  static Object asJava(Object collection) {
+  public static Object asJava(Object collection) {
     if (collection instanceof Map<?, ?> map) {
       return CollectionConverters.asJava(map);
     }
