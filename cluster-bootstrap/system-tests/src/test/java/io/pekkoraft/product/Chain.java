@@ -3,14 +3,16 @@ package io.pekkoraft.product;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
  * The state of {@link ReplicatedWorkload}.
  *
- * @param marks an empty set. The serializer always reads it back as a {@code HashSet}, so a state
- *     with a {@code LinkedHashSet} differs from its deserialized copy.
+ * @param marks the serializer always reads this set back as a {@code HashSet}, so a state with a
+ *     {@code LinkedHashSet} differs from its deserialized copy. A reply differs only if it has
+ *     several marks.
  * @param isSpoiled whether the serializer throws when writing this state
  */
 record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
@@ -22,8 +24,17 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
       """
           .formatted(Serializer.class.getName(), Chain.class.getName());
 
-  static Chain of(long hash, boolean isLossy) {
-    return new Chain(hash, isLossy ? new LinkedHashSet<>() : new HashSet<>(), false);
+  static Chain of(long hash) {
+    return new Chain(hash, new HashSet<>(), false);
+  }
+
+  Chain marked(int count) {
+    return new Chain(hash, new LinkedHashSet<>(List.of(2L, 1L).subList(0, count)), false);
+  }
+
+  /** Whether this is the deserialized copy of a marked chain. */
+  boolean hasLostItsOrder() {
+    return !marks.isEmpty() && !(marks instanceof LinkedHashSet);
   }
 
   Chain spoiled() {
@@ -46,12 +57,16 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
       if (((Chain) chain).isSpoiled()) {
         throw new IllegalArgumentException(ERROR);
       }
-      return ByteBuffer.allocate(Long.BYTES).putLong(((Chain) chain).hash()).array();
+      return ByteBuffer.allocate(Long.BYTES + 1)
+          .putLong(((Chain) chain).hash())
+          .put((byte) ((Chain) chain).marks().size())
+          .array();
     }
 
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
-      return of(ByteBuffer.wrap(bytes).getLong(), false);
+      Chain written = of(ByteBuffer.wrap(bytes).getLong()).marked(bytes[Long.BYTES]);
+      return new Chain(written.hash(), new HashSet<>(written.marks()), false);
     }
   }
 }

@@ -21,12 +21,10 @@ import java.util.function.Function;
  * All replies must belong to one sequence without duplicates. Each reply must include everything
  * that any process had seen when the request began.
  *
- * <p>In half of the runs, the state often contains an ordered set that the serializer reads back
- * unordered. Members may warn of this only in those runs, and must never report diverging results.
- *
  * <p>In a third of the runs, most commands sent during faults make the state unserializable, until
- * a normal command repairs it. Members may report the serializer's error only in those runs, and
- * must clear the report after the repair.
+ * a normal command repairs it. In another third, they add an ordered set that the serializer reads
+ * back unordered, which must reach neither a snapshot nor a client. Members may report each cause
+ * only in its runs, must clear the report after the repair, and never report diverging results.
  */
 final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";
@@ -48,7 +46,7 @@ final class ReplicatedWorkload implements Workload {
   ReplicatedWorkload(Run run) {
     this.run = run;
     this.history = run.replicatedHistory;
-    this.spoils = run.mix.stream("unwritable state").nextInt(3) == 0;
+    this.spoils = run.mix.stream("unwritable state").nextInt(3) != 2;
   }
 
   /** A command consists only of its id. */
@@ -57,17 +55,24 @@ final class ReplicatedWorkload implements Workload {
     boolean isLossy = isLossy(run);
     return Replicated.of(
         Group.REPLICATED.id,
-        Chain.of(State.EMPTY.hash, false),
+        Chain.of(State.EMPTY.hash),
         Long.class,
         (chain, command) -> {
           long hash = history.apply(history.state(chain.hash()), command, 1).hash;
-          Chain next = Chain.of(hash, isLossy && hash % 2 == 0);
-          return run.spoilingCommands.contains(command) ? next.spoiled() : next;
+          run.require(
+              !chain.hasLostItsOrder(),
+              Invariant.TRUE_ANSWERS,
+              () -> "a snapshot has changed the state before typed command " + command);
+          Chain next = Chain.of(hash);
+          if (!run.spoilingCommands.contains(command)) {
+            return next;
+          }
+          return isLossy ? next.marked(command % 3 == 0 ? 2 : 1) : next.spoiled();
         });
   }
 
   private static boolean isLossy(Run run) {
-    return run.mix.stream("lossy state").nextBoolean();
+    return run.mix.stream("unwritable state").nextInt(3) == 1;
   }
 
   @Override
@@ -84,21 +89,17 @@ final class ReplicatedWorkload implements Workload {
 
   private void checkReports(RaftStatus status) {
     String reason = status.reason();
-    boolean namesCopy = reason.contains("not equal to the copy");
     run.require(
-        !reason.contains("other results")
-            && (!namesCopy || (isLossy(run) && reason.contains("Chain.marks"))),
+        !reason.contains("other results"),
         Invariant.TRUE_ANSWERS,
         () -> status.node() + " raises a false alarm: " + reason);
-    if (namesCopy) {
-      run.story.reached(Situation.LOSSY_STATE_REPORTED);
-    }
     if (reason.contains(UNWRITABLE)) {
       run.require(
-          spoils && reason.contains(Chain.ERROR),
+          spoils && reason.contains(isLossy(run) ? "Chain.marks" : Chain.ERROR),
           Invariant.TRUE_ANSWERS,
           () -> status.node() + " blames the serializer wrongly: " + reason);
-      run.story.reached(Situation.UNWRITABLE_STATE_REPORTED);
+      run.story.reached(
+          isLossy(run) ? Situation.LOSSY_STATE_REPORTED : Situation.UNWRITABLE_STATE_REPORTED);
     }
   }
 
@@ -219,7 +220,13 @@ final class ReplicatedWorkload implements Workload {
             .handle(
                 (chain, thrown) -> {
                   if (thrown == null) {
-                    return () -> onReply.accept(history.state(chain.hash()));
+                    return () -> {
+                      run.require(
+                          chain.marks().size() < 2,
+                          Invariant.TRUE_ANSWERS,
+                          () -> kind + " has a reply that has lost its order");
+                      onReply.accept(history.state(chain.hash()));
+                    };
                   } else if (thrown.getCause() instanceof RaftRequestException failure) {
                     return () -> onFailure.accept(failure);
                   }
