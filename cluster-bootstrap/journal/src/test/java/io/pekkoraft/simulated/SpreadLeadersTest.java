@@ -158,6 +158,7 @@ class SpreadLeadersTest {
   @Test
   void a_member_that_has_stopped_applying_gets_no_leadership() {
     start(ON);
+    cluster.expectError(IllegalStateException.class);
     for (String group : groups.names) {
       groups.ask("a", system -> groups.member("a", group).propose(ManyGroups.FAILS_ON_C, LIMIT));
     }

@@ -81,6 +81,7 @@ class FailedSingletonTest {
                           .init(RaftSingletonActor.of(instance(ending), "billing")));
                 })
             .start();
+    cluster.expectError(IllegalStateException.class);
     cluster.await("an instance", LIMIT, () -> !host.isEmpty());
     if (!ending.equals("throws in its setup")) {
       cluster.machine(host).run(() -> requireNonNull(proxies.get(host)).tell("work"));

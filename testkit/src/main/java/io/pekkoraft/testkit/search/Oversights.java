@@ -102,7 +102,8 @@ public final class Oversights implements ApplicationErrors.Listener {
         continue;
       }
       List<Throwable> causes = causes(seen.thrown());
-      String type = causes.get(causes.size() - 1).getClass().getSimpleName();
+      Class<?> root = causes.get(causes.size() - 1).getClass();
+      String type = (root.getSimpleName().isEmpty() ? root.getSuperclass() : root).getSimpleName();
       if (!strict) {
         if (note(seen.what() + " (" + type + ")")) {
           story.event(seen.what() + ": " + seen.thrown());

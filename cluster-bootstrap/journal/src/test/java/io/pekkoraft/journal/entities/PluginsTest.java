@@ -113,6 +113,7 @@ class PluginsTest {
 
   @Test
   void a_writer_fails_if_another_has_reused_the_sequence_number_of_its_rejected_event() {
+    entities.cluster().expectError(NotSerializableException.class);
     ClassicEntity first = recover("recovered");
     first.run(actor -> actor.write("one", UNSERIALIZABLE));
     expect(first, "stored 1", "rejected 2");
@@ -134,6 +135,7 @@ class PluginsTest {
 
   @Test
   void an_actor_continues_from_a_snapshot_at_the_sequence_number_of_a_rejected_event() {
+    entities.cluster().expectError(NotSerializableException.class);
     ClassicEntity entity = recover("recovered");
     entity.run(actor -> actor.write("one", UNSERIALIZABLE));
     expect(entity, "stored 1", "rejected 2");
@@ -147,6 +149,7 @@ class PluginsTest {
 
   @Test
   void a_failed_save_does_not_delete_the_snapshot_with_the_same_sequence_number() {
+    entities.cluster().expectError(NotSerializableException.class);
     ClassicEntity entity = recover("recovered");
     entity.run(actor -> actor.write("one"));
     expect(entity, "stored 1");

@@ -151,6 +151,7 @@ class SlipsTest {
       throws IOException {
     rebuildWhileOthersAreAway(true);
     start("a");
+    cluster.expectError(IOException.class);
     cluster.machine("a").disk().failDirectorySyncAfter(0);
     append("a", "4");
     cluster.losePower("a");

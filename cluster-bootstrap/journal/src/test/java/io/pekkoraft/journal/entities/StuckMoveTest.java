@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.metrics.RaftMetrics;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,7 @@ class StuckMoveTest {
   @Test
   void metrics_show_the_stalled_move_and_the_replica_goes_to_another_node() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.cluster.expectError(IOException.class);
       journal.append("a", "1");
       journal.add("de");
       List<MeterRegistry> registries = each("bcde").stream().map(id -> bind(journal, id)).toList();

@@ -4,7 +4,9 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import java.io.NotSerializableException;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +59,7 @@ class WriteRepliesTest {
   void a_write_fails_at_the_deadline_of_the_circuit_breaker() {
     try (var entities = start("circuit-breaker.call-timeout = 1 s")) {
       ApplicationCluster cluster = entities.cluster();
+      cluster.expectError(TimeoutException.class);
       Diary diary = entities.diary("a", "1");
       entities.await(diary.read());
 
@@ -88,6 +91,7 @@ class WriteRepliesTest {
   void with_globally_ordered_replies_a_rejection_waits_for_the_write_of_another_entity() {
     try (var entities = start("write-response-global-order = on")) {
       ApplicationCluster cluster = entities.cluster();
+      cluster.expectError(NotSerializableException.class);
       ClassicEntity first = recovered(cluster, "a");
       ClassicEntity second = recovered(cluster, "a");
 
