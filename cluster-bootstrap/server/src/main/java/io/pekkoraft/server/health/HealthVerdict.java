@@ -26,7 +26,7 @@ public record HealthVerdict(Level level, String headline, String detail) {
       new HealthVerdict(
           Level.FAILING,
           "No member answers",
-          "The members are down, or cannot be reached from here.");
+          "The members are down, cannot be reached from here, or refuse the credentials.");
 
   /** The verdict when this process has not started its member of the group. */
   public static final HealthVerdict NOT_STARTED =

@@ -4,6 +4,7 @@ import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.health.HealthVerdict.Level;
@@ -31,6 +32,25 @@ final class VerdictRule {
   }
 
   HealthVerdict verdict() {
+    HealthVerdict verdict = verdictOfOneGroup();
+    RaftStatus basis = survey.basis().status();
+    List<NodeId> strangers = ids(id -> says(id, why -> isInOtherGroup(why, basis)));
+    return strangers.isEmpty()
+        ? verdict
+        : new HealthVerdict(
+            verdict.writable() ? Level.DEGRADED : Level.FAILING,
+            "Two groups have this name",
+            "%s %s to another group than %s. Both groups may have confirmed writes, so keep all"
+                    .formatted(names(strangers), verb(strangers, "belongs", "belong"), basis.node())
+                + " data directories until you have chosen one.");
+  }
+
+  private static boolean isInOtherGroup(Explanation why, RaftStatus basis) {
+    GroupIdentity group = why.status().group();
+    return takesPart(why) && group.incarnation() != 0 && !group.equals(basis.group());
+  }
+
+  private HealthVerdict verdictOfOneGroup() {
     Optional<RaftStatus> leader = survey.leader();
     long term = leader.map(RaftStatus::term).orElse(0L);
     Optional<RaftStatus> followsUnseenLeader =
@@ -57,13 +77,31 @@ final class VerdictRule {
   }
 
   private HealthVerdict withoutLeader() {
+    return new HealthVerdict(Level.FAILING, "No leader: writes fail", whyNoLeader());
+  }
+
+  private String whyNoLeader() {
     Predicate<NodeId> up = id -> says(id, VerdictRule::takesPart);
-    return new HealthVerdict(
-        Level.FAILING,
-        "No leader: writes fail",
-        members.isMajority(up)
-            ? "A majority of the voters answers, but has not elected a leader yet."
-            : tooFew(up));
+    if (!members.isMajority(up)) {
+      return tooFew(up);
+    }
+    Predicate<NodeId> replaced = id -> says(id, why -> isReplaced(why.status()));
+    return members.isMajority(up.and(replaced.negate()))
+        ? "A majority of the voters answers, but has not elected a leader yet."
+        : "The group has readmitted %s with other data directories, as after a start without a"
+                .formatted(names(ids(replaced)))
+            + " volume. Start the members on those directories.";
+  }
+
+  /** Returns whether a member with a longer log knows this member by another data directory. */
+  private boolean isReplaced(RaftStatus status) {
+    Member own = status.configuration().member(status.node());
+    return own != null
+        && survey.answers().stream()
+            .map(HealthSurvey.Answer::status)
+            .filter(other -> other.lastIndex() > status.lastIndex())
+            .map(other -> other.configuration().member(own.id()))
+            .anyMatch(known -> known != null && known.incarnation() != own.incarnation());
   }
 
   private HealthVerdict withLeader(RaftStatus leader) {

@@ -36,9 +36,13 @@ class HealthVerdictTest {
       boolean full,
       String reason) {
     Surveyor.Source among(Configuration members) {
+      return among(members, 1, 1);
+    }
+
+    Surveyor.Source among(Configuration members, long epoch, long lastIndex) {
       RaftStatus status =
           new RaftStatus(
-              new GroupIdentity("cluster", "group", 1),
+              new GroupIdentity("cluster", "group", epoch),
               id,
               role,
               term,
@@ -46,7 +50,7 @@ class HealthVerdictTest {
               1,
               1,
               1,
-              1,
+              lastIndex,
               1,
               0,
               members,
@@ -69,7 +73,10 @@ class HealthVerdictTest {
   }
 
   private static HealthVerdict verdict(Configuration members, Report... reports) {
-    var sources = Stream.of(reports).map(report -> report.among(members)).toList();
+    return verdict(Stream.of(reports).map(report -> report.among(members)).toList());
+  }
+
+  private static HealthVerdict verdict(List<Surveyor.Source> sources) {
     return Surveyor.judge(sources, Runnable::run).toCompletableFuture().join();
   }
 
@@ -190,6 +197,40 @@ class HealthVerdictTest {
         leaderless("a", Role.PRE_CANDIDATE),
         follower("b", 1, "a"));
     assertThat(verdict(ABC).writable()).isFalse();
+  }
+
+  @Test
+  void members_of_two_groups_with_one_name_are_told_apart_from_unavailable_ones() {
+    HealthVerdict verdict =
+        verdict(
+            List.of(
+                leaderless("a", Role.PRE_CANDIDATE).among(ABC, 7, 40),
+                leader("b", 2, "c").among(ABC),
+                follower("c", 2, "b").among(ABC)));
+
+    assertThat(verdict.level()).isEqualTo(Level.DEGRADED);
+    assertThat(verdict.sentence())
+        .isEqualTo(
+            "Two groups have this name. a belongs to another group than b. Both groups may have"
+                + " confirmed writes, so keep all data directories until you have chosen one.");
+  }
+
+  @Test
+  void members_on_directories_that_the_group_has_replaced_are_no_majority() {
+    Member newA = new Member(NodeId.of("a"), 2, "", false);
+    Member newB = new Member(NodeId.of("b"), 2, "", false);
+    Configuration newest = new Configuration(List.of(newA, newB, members("c").get(0)));
+    HealthVerdict verdict =
+        verdict(
+            List.of(
+                leaderless("a", Role.PRE_CANDIDATE).among(ABC, 1, 10),
+                leaderless("b", Role.PRE_CANDIDATE).among(ABC, 1, 20),
+                leaderless("c", Role.PRE_CANDIDATE).among(newest, 1, 30)));
+
+    assertThat(verdict.sentence())
+        .isEqualTo(
+            "No leader: writes fail. The group has readmitted a and b with other data directories,"
+                + " as after a start without a volume. Start the members on those directories.");
   }
 
   @Test
