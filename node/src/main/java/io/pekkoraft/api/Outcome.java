@@ -52,7 +52,7 @@ public sealed interface Outcome {
    * A majority of the members has stored the command, and the state machine has applied it.
    *
    * @param index the position of the command in the log
-   * @param result what the state machine answered. The array is not copied, so do not change it
+   * @param result what the state machine answered
    */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Committed(long index, byte[] result) implements Outcome {

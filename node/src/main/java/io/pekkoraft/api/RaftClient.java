@@ -28,6 +28,9 @@ import org.apache.pekko.annotation.InternalApi;
  * client.read(query, ReadConsistency.linearizable(), timeout).thenAccept(System.out::println);
  * }</pre>
  *
+ * <p>A client copies each command and query, and gives each caller its own array with the result.
+ * So you may change or reuse any of these arrays.
+ *
  * <p>You may attach blocking callbacks to any stage that a client, a session or a group returns.
  * Callbacks run on a separate thread pool, so they do not delay a member, another request or a
  * deadline. Callbacks of different requests may run concurrently and in any order. With {@code
@@ -41,7 +44,7 @@ public interface RaftClient {
   /**
    * Proposes a command to the group. The command is forwarded to the leader, wherever that is.
    *
-   * @param command the bytes for {@link StateMachine#apply}. Do not modify the array afterwards
+   * @param command the bytes for {@link StateMachine#apply}
    * @param timeout how long to wait for the outcome. If it is zero or negative, the command is not
    *     sent
    * @return a stage that completes with the outcome within {@code timeout}, and never completes
@@ -54,7 +57,7 @@ public interface RaftClient {
    * Reads from the group's state. A member calls {@link StateMachine#query} as soon as its state is
    * recent enough for {@code consistency}. A read needs neither a log entry nor a disk flush.
    *
-   * @param query the bytes for {@link StateMachine#query}. Do not modify the array afterwards
+   * @param query the bytes for {@link StateMachine#query}
    * @param consistency which writes the answer must include
    * @param timeout how long to wait for the answer. If it is zero or negative, the query is not
    *     sent
@@ -66,6 +69,13 @@ public interface RaftClient {
       byte[] query, ReadConsistency consistency, Duration timeout) {
     return CompletableFuture.completedFuture(
         new ReadOutcome.Refused(new Outcome.Rejected(getClass().getName() + " answers no reads")));
+  }
+
+  /** Like {@link #read}, without a copy of the query, which the caller must never change. */
+  @InternalApi
+  default CompletionStage<ReadOutcome> readShared(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return read(query, consistency, timeout);
   }
 
   /**

@@ -58,7 +58,8 @@ public interface RaftSession extends AutoCloseable {
 
   /**
    * Like {@link #propose(byte[], Duration)}, for a caller that needs the actual send time in order
-   * to compute the session's expiry time.
+   * to compute the session's expiry time. The command is not copied, so the caller must never
+   * change it.
    *
    * @param afterWait runs just before the command is first sent, but only if the command had to
    *     wait in a queue

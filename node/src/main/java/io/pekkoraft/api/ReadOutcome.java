@@ -36,8 +36,7 @@ public sealed interface ReadOutcome {
    *
    * @param index the position in the log of the last entry that the answer reflects. Pass it to
    *     {@link ReadConsistency#notBefore} so that a later read does not see an older state
-   * @param answer what {@link StateMachine#query} returned. The array is not copied, so do not
-   *     change it
+   * @param answer what {@link StateMachine#query} returned
    */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Answered(long index, byte[] answer) implements ReadOutcome {

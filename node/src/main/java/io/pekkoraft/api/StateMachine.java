@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * result and the same new state on every member. It must not read a clock, random numbers or any
  * other outside input.
  *
+ * <p>The member copies every array that it passes to a state machine or gets from it. So the state
+ * machine may keep, change or reuse these arrays.
+ *
  * <p>Answer an invalid command with an error result, not with an exception. If {@code apply}
  * throws, that member stops applying commands, although it still votes and replicates. It continues
  * when the command is skipped with {@link RaftGroup#skip}, or when it is restarted with a state
@@ -53,7 +56,7 @@ public interface StateMachine {
    * After {@link #restore}, it continues with the first command after the snapshot.
    *
    * @param index the command's index in the log. Indexes grow, but not always by one
-   * @param command the bytes that were proposed. The array is shared, so do not modify it
+   * @param command the bytes that were proposed
    * @return the result for the client, which must not be null. Express a refusal as a result too. A
    *     result may have any size. If it is too large for a message between members, the leader does
    *     not send it. The member that the client asked then gets the result from its own state
@@ -158,7 +161,7 @@ public interface StateMachine {
    * once the state is as recent as the caller of {@link RaftClient#read} demands. If the method
    * throws, only that read is refused, with the exception as its reason.
    *
-   * @param query the bytes given to {@code read}. The array is shared, so do not modify it
+   * @param query the bytes given to {@code read}
    * @return the answer, which must not be null and may have any size
    */
   default byte[] query(byte[] query) {

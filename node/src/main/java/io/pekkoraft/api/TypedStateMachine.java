@@ -68,7 +68,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
           context.index(),
           Printable.of(e));
       ApplicationErrors.report("a command cannot be decoded", e);
-      return TypedAnswers.UNREADABLE.clone();
+      return TypedAnswers.UNREADABLE;
     }
     A answer = onCommand(context, read);
     try {
@@ -77,7 +77,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
       UserCode.rethrowIfFatal(e);
       LOG.warn("the answer at index {} cannot be written: {}", context.index(), Printable.of(e));
       ApplicationErrors.report("an answer cannot be encoded", e);
-      return TypedAnswers.UNWRITABLE.clone();
+      return TypedAnswers.UNWRITABLE;
     }
   }
 

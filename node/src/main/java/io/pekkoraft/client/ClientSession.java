@@ -97,7 +97,7 @@ public final class ClientSession implements RaftSession {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return propose(command, timeout, () -> {});
+    return propose(command.clone(), timeout, () -> {});
   }
 
   @Override

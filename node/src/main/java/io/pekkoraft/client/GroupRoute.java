@@ -201,7 +201,7 @@ public final class GroupRoute implements EpochRoute {
     return send(
         ResultType.READ,
         epoch,
-        own -> own.read(query, consistency, timeout).thenCompose(it -> orElse(it, toOthers)),
+        own -> own.readShared(query, consistency, timeout).thenCompose(it -> orElse(it, toOthers)),
         toOthers);
   }
 

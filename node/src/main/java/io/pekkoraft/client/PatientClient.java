@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 
 /**
  * Adds the defaults of the typed API to any {@link RaftClient}: each command goes through a
- * session, and each request waits for a leader until its timeout. Thread-safe.
+ * session, and each request waits for a leader until its timeout. The caller must not change an
+ * array that it has passed. Thread-safe.
  */
 public final class PatientClient {
   private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
@@ -56,7 +57,8 @@ public final class PatientClient {
     return request(
         ResultType.COMMAND,
         timeout,
-        left -> sessions.propose(left, (session, rest) -> session.propose(command, rest)));
+        left ->
+            sessions.propose(left, (session, rest) -> session.propose(command, rest, () -> {})));
   }
 
   /**
@@ -95,7 +97,7 @@ public final class PatientClient {
 
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    return request(ResultType.READ, timeout, left -> client.read(query, consistency, left));
+    return request(ResultType.READ, timeout, left -> client.readShared(query, consistency, left));
   }
 
   /**

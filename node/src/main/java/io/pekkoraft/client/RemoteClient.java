@@ -185,6 +185,12 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   }
 
   @Override
+  public CompletionStage<ReadOutcome> readShared(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return unbound.readShared(query, consistency, timeout);
+  }
+
+  @Override
   public CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] command, Duration timeout) {
     Function<Duration, CompletionStage<Outcome>> attempt =
         left -> queue.submit(command, left, epoch::admits);
@@ -285,21 +291,26 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
     @Override
     public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-      Objects.requireNonNull(command, "command");
+      byte[] copy = Objects.requireNonNull(command, "command").clone();
       Objects.requireNonNull(timeout, "timeout");
       return bySession
           ? admitted(
               ResultType.COMMAND,
               () ->
                   sessions.propose(
-                      timeout, (session, left) -> session.propose(command, left, epoch, () -> {})))
-          : scheduler.handOver(proposeIn(epoch, command, timeout));
+                      timeout, (session, left) -> session.propose(copy, left, epoch, () -> {})))
+          : scheduler.handOver(proposeIn(epoch, copy, timeout));
     }
 
     @Override
     public CompletionStage<ReadOutcome> read(
         byte[] query, ReadConsistency consistency, Duration timeout) {
-      Objects.requireNonNull(query, "query");
+      return readShared(Objects.requireNonNull(query, "query").clone(), consistency, timeout);
+    }
+
+    @Override
+    public CompletionStage<ReadOutcome> readShared(
+        byte[] query, ReadConsistency consistency, Duration timeout) {
       Objects.requireNonNull(consistency, "consistency");
       Objects.requireNonNull(timeout, "timeout");
       return readIn(epoch, query, consistency, timeout);
@@ -321,7 +332,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
         @Override
         public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-          return propose(command, timeout, () -> {});
+          return propose(command.clone(), timeout, () -> {});
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.LeavesArraysAlone;
 import io.pekkoraft.machine.MachineAdapter;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.SystemMachine;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Adapts the application's state machine to {@link MachineAdapter}, through which committed entries
- * are applied.
+ * are applied. Every array is copied on its way in and out, so the application may keep, change or
+ * reuse it.
  */
 record ApplicationMachine(
     StateMachine stateMachine, int version, SnapshotPace pace, GroupIdentity group, WriteGate gate)
@@ -64,9 +66,16 @@ record ApplicationMachine(
         throw new UncheckedIOException(e.getMessage(), e);
       }
     }
-    return Objects.requireNonNull(
-        stateMachine.apply(context, command.payload()),
-        () -> stateMachine.getClass().getName() + ".apply returned null, not even an empty array");
+    return copied(
+        Objects.requireNonNull(
+            stateMachine.apply(context, copied(command.payload())),
+            () ->
+                stateMachine.getClass().getName()
+                    + ".apply returned null, not even an empty array"));
+  }
+
+  private byte[] copied(byte[] bytes) {
+    return stateMachine instanceof LeavesArraysAlone ? bytes : bytes.clone();
   }
 
   private boolean isOfApplication(LogEntry command) {
@@ -86,9 +95,11 @@ record ApplicationMachine(
 
   @Override
   public CompletionStage<?> carryOut(Effect effect) {
+    Effect copy =
+        new Effect(effect.index(), effect.number(), copied(effect.content()), effect.origin());
     CompletionStage<?> done =
         UserCode.<CompletionStage<?>>call(
-            () -> stateMachine.carryOut(effect), CompletableFuture::failedFuture);
+            () -> stateMachine.carryOut(copy), CompletableFuture::failedFuture);
     return done.whenComplete(
         (result, failure) -> {
           if (failure != null) {
@@ -99,9 +110,12 @@ record ApplicationMachine(
 
   @Override
   public byte[] query(byte[] query) {
-    return Objects.requireNonNull(
-        stateMachine.query(query),
-        () -> stateMachine.getClass().getName() + ".query returned null, not even an empty array");
+    return copied(
+        Objects.requireNonNull(
+            stateMachine.query(copied(query)),
+            () ->
+                stateMachine.getClass().getName()
+                    + ".query returned null, not even an empty array"));
   }
 
   @Override

@@ -41,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -127,7 +128,7 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return completions.handOver(proposeDirectly(command, timeout));
+    return completions.handOver(proposeDirectly(command.clone(), timeout));
   }
 
   @Override
@@ -137,11 +138,17 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
-    return completions.handOver(requestQueue.submit(command, timeout, term));
+    return completions.handOver(requestQueue.submit(command.clone(), timeout, term));
   }
 
   @Override
   public CompletionStage<ReadOutcome> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return readShared(Objects.requireNonNull(query, "query").clone(), consistency, timeout);
+  }
+
+  @Override
+  public CompletionStage<ReadOutcome> readShared(
       byte[] query, ReadConsistency consistency, Duration timeout) {
     return completions.handOver(requestQueue.submitRead(query, consistency, timeout));
   }

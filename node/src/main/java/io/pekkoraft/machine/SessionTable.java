@@ -74,6 +74,11 @@ public final class SessionTable {
       return result == null ? 0 : result.length;
     }
 
+    /** Returns an answer with an array of its own, because a caller may change its result. */
+    Answer copy() {
+      return new Answer(index, result == null ? null : result.clone());
+    }
+
     Outcome outcome() {
       return result == null ? Applier.skippedOutcome(index) : new Outcome.Committed(index, result);
     }
@@ -362,7 +367,7 @@ public final class SessionTable {
       Calls calls) {
     Answer known = session.answers.get(command.number());
     if (known != null) {
-      return known.outcome();
+      return known.copy().outcome();
     }
     if (command.number() < session.unanswered) {
       return new Outcome.Rejected("the client has had the answer to this command");
@@ -370,8 +375,9 @@ public final class SessionTable {
     if (!hasRoom(session, command.number(), reserve, varying)) {
       return refuse();
     }
-    Answer whole = act(index, command.command(), session.id, calls);
-    Answer first = kept(whole, MAX_BYTES + RESERVED_BYTES - resultsBesideSessions(), varying);
+    Answer whole = new Answer(index, calls.apply(command.command(), session.id));
+    Answer first =
+        kept(whole.copy(), MAX_BYTES + RESERVED_BYTES - resultsBesideSessions(), varying);
     session.answers.put(command.number(), first);
     count(session, first, 1);
     return whole.outcome();
@@ -417,17 +423,11 @@ public final class SessionTable {
       hasRefused |= !hasKeyLimit();
       return Refusal.KEYS_ARE_FULL;
     }
-    Answer whole = act(index, command.command(), 0, calls);
+    Answer whole = new Answer(index, calls.apply(command.command(), 0));
     Answer first = kept(whole, keyLimitBytes() - resultsBesideKeys(), varying);
     long end = logTimeNanos + command.timeToLiveNanos();
     keys.add(command.key(), end, new KeyTable.First(index, hash, first.result()));
     return whole.outcome();
-  }
-
-  /** Applies a command and copies the result, because the state machine may reuse the array. */
-  private static Answer act(long index, byte[] command, long session, Calls calls) {
-    byte[] result = calls.apply(command, session);
-    return new Answer(index, result == null ? null : result.clone());
   }
 
   // --- snapshots

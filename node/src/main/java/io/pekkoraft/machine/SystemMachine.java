@@ -3,7 +3,7 @@ package io.pekkoraft.machine;
 import io.pekkoraft.api.StateMachine;
 
 /** The state machine of one of the library's own groups, which have their own policies. */
-public interface SystemMachine extends StateMachine {
+public interface SystemMachine extends StateMachine, LeavesArraysAlone {
 
   /** Returns the group's policy, which never changes. Thread-safe. */
   GroupPolicy policy();

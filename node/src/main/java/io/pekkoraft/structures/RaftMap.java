@@ -263,10 +263,10 @@ public final class RaftMap<V> {
         : new Registration(structures, keyOf(key), written.answer(), timeout).begin();
   }
 
-  /** Encodes a value, or returns a rejection if the codec fails. */
+  /** Encodes a value, or returns a rejection. The bytes are copied, since a codec may keep them. */
   private TypedOutcome<byte[]> write(V value) {
     return UserCode.<TypedOutcome<byte[]>>call(
-        () -> new TypedOutcome.Answered<>(0, UnchangedValues.toBytes(values, value)),
+        () -> new TypedOutcome.Answered<>(0, UnchangedValues.toBytes(values, value).clone()),
         thrown ->
             new TypedOutcome.Unanswered<>(
                 new Outcome.Rejected("the value cannot be written with this codec: " + thrown)));

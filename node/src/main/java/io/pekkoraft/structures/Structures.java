@@ -7,6 +7,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.layout.UnsupportedVersionException;
+import io.pekkoraft.machine.LeavesArraysAlone;
 import io.pekkoraft.structures.Claims.Claimant;
 import io.pekkoraft.structures.Command.Acquire;
 import io.pekkoraft.structures.Command.Release;
@@ -42,7 +43,7 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @StableApi
 @DoNotInherit
-public final class Structures implements StateMachine {
+public final class Structures implements StateMachine, LeavesArraysAlone {
   private static final String TIMER = "pekko-raft.structures";
 
   private final Set<String> touched = new HashSet<>();

@@ -95,6 +95,17 @@ class SessionTableTest {
   }
 
   @Test
+  void a_caller_that_overwrites_its_result_does_not_change_the_answer_to_a_retry() {
+    long session = open(10);
+    for (int attempt = 0; attempt < 3; attempt++) {
+      for (Outcome outcome : List.of(command(session, 1, 1, "x"), keyed("k", "y"))) {
+        assertThat(committed(outcome).result()).doesNotContain('?');
+        committed(outcome).result()[0] = '?';
+      }
+    }
+  }
+
+  @Test
   void a_command_whose_answer_was_acknowledged_is_rejected_instead_of_applied_again() {
     long session = open(10);
     command(session, 1, 1, "x");

@@ -69,6 +69,8 @@ public sealed interface SessionRequest {
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Keyed(String key, long timeToLiveNanos, byte[] command) implements SessionRequest {
     /**
+     * Creates the request of a caller, with a copy of its command.
+     *
      * @throws IllegalArgumentException if the key or the time to live is invalid
      */
     public static Keyed of(String key, Duration timeToLive, byte[] command) {
@@ -88,7 +90,7 @@ public sealed interface SessionRequest {
             "a key has to be remembered for some time, so its time to live must be positive, not "
                 + timeToLive);
       }
-      return new Keyed(key, timeToLive.toNanos(), command);
+      return new Keyed(key, timeToLive.toNanos(), command.clone());
     }
 
     @Override

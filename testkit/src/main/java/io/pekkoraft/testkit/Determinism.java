@@ -46,8 +46,7 @@ import org.apache.pekko.annotation.InternalApi;
  *   <li>A new instance, and one that has already applied commands, are restored from snapshots and
  *       continue from there. This reveals state that a snapshot omits, and state that {@code
  *       restore} does not clear.
- *   <li>Each snapshot is written twice, and both copies must be equal. The state machine must not
- *       modify the bytes of a command or of an earlier result.
+ *   <li>Each snapshot is written twice, and both copies must be equal.
  * </ul>
  *
  * <p>The time in the {@link CommandContext} advances by one second between two commands, and the
@@ -163,8 +162,7 @@ public final class Determinism {
       throw new IllegalArgumentException("the supplier must give a new state machine each time");
     }
     for (int i = 0; i < commands.size(); i++) {
-      byte[] first = apply(one, i);
-      byte[] kept = first.clone();
+      byte[] kept = apply(one, i);
       byte[] state = state(one, i);
       assertSame(i, "a snapshot written twice", state, state(one, i));
       results.add(kept);
@@ -178,7 +176,6 @@ public final class Determinism {
           "the state of a second instance, which takes turns with the first,",
           state,
           state(other, i));
-      assertSame(i, "the result, looked at after another command", kept, first);
     }
   }
 
@@ -189,11 +186,9 @@ public final class Determinism {
       Thread.onSpinWait();
     }
     StateMachine machine = newStateMachine.get();
-    List<byte[]> given = new ArrayList<>();
     for (int i = 0; i < commands.size(); i++) {
       byte[] result = apply(machine, i);
       assertSame(i, "the result of an instance that ran later", results.get(i), result);
-      given.add(result);
     }
     int last = commands.size() - 1;
     assertSame(
@@ -201,9 +196,6 @@ public final class Determinism {
         "the state of an instance that wrote no snapshot before",
         states.get(last),
         state(machine, last));
-    for (int i = 0; i <= last; i++) {
-      assertSame(i, "the result, looked at after all other commands", results.get(i), given.get(i));
-    }
   }
 
   /** Restores instances from intermediate snapshots, and applies the remaining commands. */
@@ -290,16 +282,12 @@ public final class Determinism {
 
   private byte[] apply(StateMachine machine, int i, String where) {
     byte[] command = commands.get(i).clone();
-    byte[] result =
-        watch(
+    return watch(
             i,
             "apply",
             where,
-            () -> StandaloneLog.apply(protocolState(machine), machine, i, command));
-    if (!Arrays.equals(command, commands.get(i))) {
-      throw violation(i, "apply changed the bytes of its command to " + BytesText.of(command));
-    }
-    return result;
+            () -> StandaloneLog.apply(protocolState(machine), machine, i, command))
+        .clone();
   }
 
   private ProtocolState protocolState(StateMachine machine) {

@@ -337,24 +337,6 @@ class ApplicationStateTest {
   }
 
   @Test
-  void a_state_machine_that_changes_its_command_is_found() {
-    assertThatThrownBy(
-            () ->
-                run(
-                    () ->
-                        new Total() {
-                          @Override
-                          public byte[] apply(long index, byte[] command) {
-                            command[0] = 'b';
-                            return new byte[0];
-                          }
-                        },
-                    1))
-        .hasMessageContaining("apply changed the bytes of its command \"pay\"")
-        .hasMessageContaining("\"bay\"");
-  }
-
-  @Test
   void the_outcome_of_a_command_is_the_state_machines_result() {
     Simulator simulation = run(Total::new, 0);
     Outcome[] answer = new Outcome[1];

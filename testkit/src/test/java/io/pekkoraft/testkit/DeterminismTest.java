@@ -221,36 +221,6 @@ class DeterminismTest {
   }
 
   @Test
-  void a_reused_result_array_is_found() {
-    assertDetects(
-        () ->
-            new Words() {
-              private final byte[] answer = new byte[1];
-
-              @Override
-              public byte[] apply(long index, byte[] command) {
-                answer[0] = super.apply(index, command)[0];
-                return answer;
-              }
-            },
-        "the result, looked at after all other commands");
-  }
-
-  @Test
-  void a_state_machine_that_changes_its_command_is_found() {
-    assertDetects(
-        () ->
-            new Words() {
-              @Override
-              public byte[] apply(long index, byte[] command) {
-                command[0] = 'I';
-                return new byte[0];
-              }
-            },
-        "apply changed the bytes of its command to \"Item 0\"");
-  }
-
-  @Test
   void a_restore_that_leaves_bytes_unread_is_found() {
     assertDetects(
         () ->

@@ -165,6 +165,13 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
     return client.read(query, consistency, timeout);
   }
 
+  @InternalApi
+  @Override
+  public CompletionStage<ReadOutcome> readShared(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return client.readShared(query, consistency, timeout);
+  }
+
   @Override
   public RaftSession session(Duration timeToLive) {
     return client.session(timeToLive);

@@ -140,19 +140,18 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
 
   @Override
   public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
-    Objects.requireNonNull(command, "command");
+    byte[] copy = Objects.requireNonNull(command, "command").clone();
     Objects.requireNonNull(timeout, "timeout");
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     requests.enter(
-        answer,
-        () -> simulation.operations().propose(node, command, term, timeout, answer::complete));
+        answer, () -> simulation.operations().propose(node, copy, term, timeout, answer::complete));
     return answer;
   }
 
   @Override
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    Objects.requireNonNull(query, "query");
+    byte[] copy = Objects.requireNonNull(query, "query").clone();
     Objects.requireNonNull(consistency, "consistency");
     Objects.requireNonNull(timeout, "timeout");
     CompletableFuture<ReadOutcome> answer = new CompletableFuture<>();
@@ -163,7 +162,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
                 .operations()
                 .read(
                     node,
-                    query,
+                    copy,
                     consistency,
                     timeout,
                     outcome -> answer.complete(OutcomeEncoding.decodeRead(outcome))));
@@ -182,12 +181,12 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     SessionRequest request =
         SessionRequest.Keyed.of(
             key, remembered, CommandNumbers.numbered(CommandNumbers.NONE, command));
+    byte[] copy = command.clone();
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     requests.enter(
         answer,
         () -> {
-          Consumer<Outcome> answered =
-              simulation.commands().sent(node, CommandNumbers.NONE, command);
+          Consumer<Outcome> answered = simulation.commands().sent(node, CommandNumbers.NONE, copy);
           var unused =
               client
                   .submitOnce(request, timeout, EpochBinding.NONE)

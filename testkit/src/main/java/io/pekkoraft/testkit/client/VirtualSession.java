@@ -36,10 +36,10 @@ final class VirtualSession implements RaftSession {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    Objects.requireNonNull(command, "command");
+    byte[] copy = Objects.requireNonNull(command, "command").clone();
     Objects.requireNonNull(timeout, "timeout");
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    requests.enter(answer, () -> begin(command, timeout, answer));
+    requests.enter(answer, () -> begin(copy, timeout, answer));
     return answer;
   }
 

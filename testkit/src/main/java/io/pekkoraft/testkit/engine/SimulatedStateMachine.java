@@ -402,7 +402,7 @@ final class SimulatedStateMachine {
     public void applied(LogEntry entry, byte[] result) {
       LogEntry command = called;
       called = null;
-      checks.applied(entry, result, command, applier.own());
+      checks.applied(entry, result.clone(), command, applier.own());
     }
   }
 

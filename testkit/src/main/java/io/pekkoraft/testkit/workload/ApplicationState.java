@@ -106,7 +106,7 @@ public final class ApplicationState implements SimulatedState {
   }
 
   /**
-   * @throws StateMachineFailure if the state machine throws, returns null or modifies the command
+   * @throws StateMachineFailure if the state machine throws or returns null
    */
   @Override
   public byte[] apply(CommandContext context, LogEntry entry) {
@@ -115,13 +115,7 @@ public final class ApplicationState implements SimulatedState {
     byte[] result =
         StateMachineFailure.watch(
             "apply", () -> "at " + place(), () -> machine.apply(context, command));
-    if (!Arrays.equals(command, commandOf(entry))) {
-      throw new StateMachineFailure(
-          "apply changed the bytes of its %s to %s, at index %d"
-              .formatted(describe(entry), BytesText.of(command), entry.index()),
-          null);
-    }
-    return result;
+    return result.clone();
   }
 
   @Override
@@ -136,7 +130,8 @@ public final class ApplicationState implements SimulatedState {
 
   @Override
   public CompletionStage<?> carryOut(Effect effect, BiConsumer<Long, Runnable> later) {
-    return machine.carryOut(effect);
+    return machine.carryOut(
+        new Effect(effect.index(), effect.number(), effect.content().clone(), effect.origin()));
   }
 
   private void watch(String method, String what, Runnable call) {
@@ -151,7 +146,7 @@ public final class ApplicationState implements SimulatedState {
 
   @Override
   public byte[] query(byte[] query) {
-    return machine.query(query);
+    return machine.query(query.clone()).clone();
   }
 
   @Override

@@ -80,13 +80,18 @@ public abstract class MemberRequests implements RaftMember, DirectProposals {
   @Override
   public CompletionStage<ReadOutcome> read(
       byte[] query, ReadConsistency consistency, Duration timeout) {
-    Objects.requireNonNull(query, "query");
+    return readShared(Objects.requireNonNull(query, "query").clone(), consistency, timeout);
+  }
+
+  @Override
+  public CompletionStage<ReadOutcome> readShared(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
     Objects.requireNonNull(consistency, "consistency");
     Objects.requireNonNull(timeout, "timeout");
     RaftGroup running = running();
     return running == null
         ? CompletableFuture.completedFuture(new ReadOutcome.Refused(withoutGroup()))
-        : running.read(query, consistency, timeout);
+        : running.readShared(query, consistency, timeout);
   }
 
   @Override

@@ -48,7 +48,7 @@ final class MemberSession implements RaftSession {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return propose(command, timeout, () -> {});
+    return propose(command.clone(), timeout, () -> {});
   }
 
   @Override

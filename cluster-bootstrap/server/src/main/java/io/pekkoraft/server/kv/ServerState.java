@@ -3,6 +3,7 @@ package io.pekkoraft.server.kv;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.LeavesArraysAlone;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.structures.Answer;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * its snapshot consists of one byte with the value 2, the structures' snapshot and the store's
  * snapshot.
  */
-public final class ServerState implements StateMachine, SessionUsage {
+public final class ServerState implements StateMachine, SessionUsage, LeavesArraysAlone {
   /** The first byte of a snapshot with structures. A snapshot of the store alone begins with 1. */
   private static final int WITH_STRUCTURES = 2;
 
