@@ -22,6 +22,11 @@ public class Seats extends Replicated<Seats.State> {
   /** Asks who owns a seat. */
   public record GetOwner(String seat) implements Query<String>, CborSerializable {}
 
+  /** The reasons for which a command is refused. */
+  public enum Refusal implements CborSerializable {
+    NO_CUSTOMER
+  }
+
   public Seats() {
     super("seats"); // the name of the group
   }
@@ -39,6 +44,9 @@ public class Seats extends Replicated<Seats.State> {
   }
 
   private static Update<State, String> reserve(State state, Reserve command) {
+    if (command.customer().isBlank()) {
+      return Update.refuse(Refusal.NO_CUSTOMER);
+    }
     Map<String, String> owners = new TreeMap<>(state.owners());
     owners.putIfAbsent(command.seat(), command.customer());
     return Update.of(new State(owners), owners.get(command.seat()));

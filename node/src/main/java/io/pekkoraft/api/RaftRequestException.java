@@ -1,5 +1,8 @@
 package io.pekkoraft.api;
 
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.Refusal;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -28,15 +31,26 @@ public final class RaftRequestException extends RuntimeException {
   @SuppressWarnings("serial") // it has a Pekko serializer of its own
   private final Outcome outcome;
 
+  private final transient @Nullable Object refusal;
+
   /**
    * @param request a description of the request, with which the exception's message begins
    * @param outcome how the request ended
    */
   public RaftRequestException(String request, Outcome outcome) {
+    this(request, outcome, null);
+  }
+
+  /**
+   * @param refusal the reason with which a handler has refused the command, or null
+   */
+  @InternalApi
+  public RaftRequestException(String request, Outcome outcome, @Nullable Object refusal) {
     super(request + (outcome.mayBeDone() ? " may be done: " : " was not done: ") + why(outcome));
     this.request = request;
     this.mayBeDone = outcome.mayBeDone();
     this.outcome = outcome;
+    this.refusal = refusal;
   }
 
   private static String why(Outcome outcome) {
@@ -72,6 +86,14 @@ public final class RaftRequestException extends RuntimeException {
    */
   public boolean mayBeDone() {
     return mayBeDone;
+  }
+
+  /**
+   * Returns the reason that the command's handler has passed to {@code Update.refuse}. The result
+   * is empty if the request has failed in another way, or if the reason is of another type.
+   */
+  public <T> Optional<T> refusal(Class<T> type) {
+    return Optional.ofNullable(refusal).filter(type::isInstance).map(type::cast);
   }
 
   /**

@@ -1,5 +1,10 @@
 package io.pekkoraft.codec;
 
+import org.jspecify.annotations.Nullable;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.api.Codec;
 import com.esotericsoftware.kryo.kryo5.Kryo;
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
@@ -9,7 +14,7 @@ import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.SlotPool;
 
 /**
- * Serializes a {@link RaftRequestException}, so that the exception keeps its outcome when it is
+ * Serializes a {@link RaftRequestException}, so that the exception keeps its outcome and the reason of a refusal when it is
  * sent to another process in a {@code StatusReply}. The cause and the stack trace are not sent.
  */
 public final class RequestFailureSerializer extends FrameSerializer {
@@ -31,6 +36,30 @@ public final class RequestFailureSerializer extends FrameSerializer {
     } finally {
       KRYOS.give(kryo);
     }
+    byte[] reason = failure.refusal(Object.class).map(one -> values().toBytes(one)).orElse(null);
+    if (reason != null) {
+      output.writeInt(reason.length);
+      output.writeBytes(reason);
+    }
+  }
+
+  private static Codec<Object> values() {
+    return Codec.serialization(
+        Adapter.toTyped(Serialization.getCurrentTransportInformation().system()), Object.class);
+  }
+
+  /** Returns null if there is no reason, or if this process cannot read it. */
+  private static @Nullable Object readRefusal(Input input) {
+    if (Fields.remaining(input) < Integer.BYTES) {
+      return null;
+    }
+    try {
+      int length = Math.min(input.readInt(), Fields.remaining(input));
+      return values().fromBytes(input.readBytes(length));
+    } catch (Throwable unreadable) {
+      UserCode.rethrowIfFatal(unreadable);
+      return null;
+    }
   }
 
   @Override
@@ -38,7 +67,7 @@ public final class RequestFailureSerializer extends FrameSerializer {
     String request = Fields.readReason(input);
     Kryo kryo = KRYOS.take();
     try {
-      return new RaftRequestException(request, WireTypes.read(kryo, input, Outcome.class));
+      return new RaftRequestException(request, WireTypes.read(kryo, input, Outcome.class), readRefusal(input));
     } finally {
       KRYOS.give(kryo);
     }

@@ -318,8 +318,12 @@ public final class Applier {
    */
   public @Nullable NodeCommand query(List<ReadRequest> reads) {
     try {
-      answers.answer(reads, stateIndex(), stopped);
-      return null;
+      ChangedByQueryException changed = answers.answer(reads, stateIndex(), stopped);
+      if (changed == null) {
+        return null;
+      }
+      stopped = String.valueOf(changed.getMessage());
+      return new NodeCommand.StateMachineFailed(appliedIndex, changed);
     } catch (VirtualMachineError fatal) {
       return new NodeCommand.StateMachineFailed(appliedIndex, fatal);
     }

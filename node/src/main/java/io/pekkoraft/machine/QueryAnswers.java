@@ -30,23 +30,35 @@ final class QueryAnswers {
   /**
    * Answers from the current state. If {@code stopped} is not null, rejects the reads with that
    * reason.
+   *
+   * @return the exception of a query that has changed the state, or null. No read is answered from
+   *     such a state
    */
-  void answer(List<ReadRequest> reads, long index, @Nullable String stopped) {
+  @Nullable ChangedByQueryException answer(List<ReadRequest> reads, long index, @Nullable String stopped) {
+    ChangedByQueryException changed = null;
     for (ReadRequest read : reads) {
       byte[] query = read.command();
-      if (!read.isDone()) { // a completed request may have released its query
-        read.complete(
-            stopped == null
-                ? outcome(index, () -> machine.query(query))
-                : new ReadOutcome.Refused(new Outcome.MemberFailed(stopped)));
+      String failure = changed == null ? stopped : changed.getMessage();
+      if (failure != null) {
+        read.complete(new ReadOutcome.Refused(new Outcome.MemberFailed(failure)));
+      } else if (!read.isDone()) { // a completed request may have released its query
+        try {
+          read.complete(outcome(index, () -> machine.query(query)));
+        } catch (ChangedByQueryException e) {
+          changed = e;
+          read.complete(new ReadOutcome.Refused(new Outcome.Rejected(String.valueOf(e.getMessage()))));
+        }
       }
     }
+    return changed;
   }
 
   /** Thread-safe. */
   ReadOutcome outcome(long index, Supplier<byte[]> query) {
     try {
       return new ReadOutcome.Answered(index, query.get());
+    } catch (ChangedByQueryException e) {
+      throw e;
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       return refusal(e);

@@ -42,11 +42,11 @@ public final class Handlers<S> {
    * Adds the handler of a command. Every member runs it for every such command, so its result must
    * depend only on the state and the command.
    *
-   * <p>To refuse a command, throw an {@link IllegalArgumentException} or an {@link
-   * IllegalStateException}. The caller is told that nothing was done, so a handler that changes the
-   * state in place must refuse before its first change. Any other exception counts as a bug: it is
-   * logged, any changes that the handler has made in place remain, and the caller is told that the
-   * command may have taken effect.
+   * <p>To refuse a command, return {@link Update#refuse}. A refusal does not undo a change in
+   * place, so the caller is told that nothing was done only if the member has seen that the state
+   * is unchanged. The handler may also refuse without a typed reason, by throwing an {@link
+   * IllegalArgumentException} or an {@link IllegalStateException}. An exception of another type, or
+   * from the JDK or a library, is a bug: it is logged, and any changes in place remain.
    *
    * <p>Some failures might occur on only one member. Such a failure stops that member, so that its
    * state does not diverge from that of the others. These failures are an {@link Error}, a missing
@@ -68,7 +68,7 @@ public final class Handlers<S> {
 
   /**
    * Adds the handler of a query. Only the member that is asked runs it, between two commands. It
-   * must not change the state. If it throws an exception, that read fails.
+   * must not change the state. A member that notices such a change rebuilds its state, and refuses the class of that query until it restarts. If the handler throws an exception, that read fails.
    *
    * @throws IllegalArgumentException if the class has a handler already
    */

@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import org.jspecify.annotations.Nullable;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftRequestException;
@@ -136,8 +137,10 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   private <R> R reply(Class<?> type, byte[] reply, Function<String, Outcome> withoutReply) {
     if (!ReplyLayout.isReplied(reply)) {
       String why = ReplyLayout.text(reply);
-      throw failure(
-          type, ReplyLayout.isRefused(reply) ? new Outcome.Rejected(why) : withoutReply.apply(why));
+      throw new RaftRequestException(
+          describe(type, name),
+          ReplyLayout.isNotDone(reply) ? new Outcome.Rejected(why) : withoutReply.apply(why),
+          reasonIn(reply));
     }
     try {
       return (R) values.read("the reply", ReplyLayout.value(reply));
@@ -147,6 +150,17 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
           failure(type, withoutReply.apply(String.valueOf(e.getMessage())));
       failure.initCause(e.getCause());
       throw failure;
+    }
+  }
+
+  /** Returns the reason of a refusal, or null if there is none that this process can read. */
+  private @Nullable Object reasonIn(byte[] reply) {
+    byte[] reason = ReplyLayout.reason(reply);
+    try {
+      return reason == null ? null : values.read("the reason", reason);
+    } catch (UnserializableException e) {
+      errors.error("the reason of a refusal cannot be deserialized", e);
+      return null;
     }
   }
 
@@ -163,13 +177,16 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     return failure(type, name, why);
   }
 
-  /**
-   * Creates the exception for a failed request, whose message names the request's class. An
-   * anonymous class, such as a Scala enum case, has no simple name, so its full name is used.
-   */
   static RaftRequestException failure(Class<?> type, String name, Outcome why) {
-    String request = type.isAnonymousClass() ? type.getName() : type.getSimpleName();
-    return new RaftRequestException(request + " to '" + name + "'", why);
+    return new RaftRequestException(describe(type, name), why);
+  }
+
+  /**
+   * Names a request by its class. An anonymous class, such as a Scala enum case, has no simple name,
+   * so its full name is used.
+   */
+  private static String describe(Class<?> type, String name) {
+    return (type.isAnonymousClass() ? type.getName() : type.getSimpleName()) + " to '" + name + "'";
   }
 
   @Override

@@ -57,8 +57,7 @@ public final class ReplicatedInternals {
   }
 
   /**
-   * Creates a state machine for tests. It serializes the state before each command, to detect a
-   * handler that changes the state in place and then throws. It also throws if the state after a
+   * Creates a state machine for tests. It watches every refusal and every query, whatever that costs. It also throws if the state after a
    * command does not survive a serialization round trip.
    */
   public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {

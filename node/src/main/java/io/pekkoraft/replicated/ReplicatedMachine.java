@@ -1,5 +1,9 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.replicated.StateWatch.Verdict;
+import io.pekkoraft.machine.LeavesArraysAlone;
+import io.pekkoraft.machine.ChangedByQueryException;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
@@ -34,13 +38,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A deterministic failure ends only that command. A failure that may be specific to this process
  * is rethrown, so that this member stops applying instead of diverging. An unreadable command also
- * stops the member, unlike in {@link io.pekkoraft.api.TypedStateMachine}. The sender has checked
+ * stops the member. The sender has checked
  * that it can deserialize the command, so the failure means that this member runs different code.
  */
 final class ReplicatedMachine<S>
-    implements StateMachine, VaryingResults, SessionUsage, CheckedState {
+    implements StateMachine, VaryingResults, SessionUsage, CheckedState, LeavesArraysAlone {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
+  private static final byte[] NO_REASON = {};
 
   /**
    * If the table of idempotency keys is larger than this, snapshots are written in the background,
@@ -62,7 +67,14 @@ final class ReplicatedMachine<S>
   private final boolean appliesQuickly;
   private final SerializedValues values;
   private final RoundTripCheck roundTrip;
-  private boolean checksRefusals;
+  private final ClassLoader loader;
+  private final Set<Class<?>> watchedQueries = new HashSet<>();
+
+  /** The classes of queries whose handler has changed the state. It is not run again. */
+  private final Set<Class<?>> changingQueries = new HashSet<>();
+
+  private volatile String queryFinding = "";
+  private StateWatch watch;
 
   /** Set in tests, to report a failed round trip at the command that caused it. */
   private @Nullable Consumer<String> onFinding;
@@ -93,6 +105,8 @@ final class ReplicatedMachine<S>
     handlers = Objects.requireNonNull(definition.handlers(), "handlers() returned null");
     appliesQuickly = definition.appliesQuickly();
     values = new SerializedValues(system);
+    loader = system.dynamicAccess().classLoader();
+    watch = new StateWatch(TimeAndChance.of(system)::monotonicNanos);
     roundTrip = new RoundTripCheck(name, values);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
     state = asState(values.copyOfEmptyState(name, empty));
@@ -105,7 +119,7 @@ final class ReplicatedMachine<S>
 
   /** See {@link ReplicatedInternals#checkedStateMachine}. */
   ReplicatedMachine<S> checkingRefusals() {
-    checksRefusals = true;
+    watch = new StateWatch(() -> 0); // no digest takes any time
     return this;
   }
 
@@ -186,7 +200,7 @@ final class ReplicatedMachine<S>
     if (handler == null) {
       throw differsFromSender("there is no handler for " + command.getClass().getName(), null);
     }
-    byte[] before = checksRefusals ? values.write(STATE, state) : null;
+    long before = watch.before(state);
     Consumer<Object> comparison =
         compared == null
             ? null
@@ -206,14 +220,18 @@ final class ReplicatedMachine<S>
       }
       log(command, e);
       changed(command, false);
-      if (!isRefusal(e)) {
-        return ReplyLayout.noReply(
-            "its handler failed, and only its changes in place remain. To refuse a"
-                + " command, throw an IllegalArgumentException. The handler threw "
-                + e);
-      }
-      requireUnchanged(before, command, e);
-      return ReplyLayout.refused("the handler threw " + e);
+      return ThrownRefusals.hasTypeOfRefusal(e)
+          ? refusal(command, before, "the handler threw " + e, NO_REASON)
+          : ReplyLayout.noReply(
+              "its handler failed, and only its changes in place remain. To refuse a"
+                  + " command, return Update.refuse. The handler threw "
+                  + e);
+    }
+    Object reason = update.refusal().orElse(null);
+    if (reason != null) {
+      changed(command, false);
+      String named = reason instanceof Enum<?> one ? one.name() : reason.getClass().getName();
+      return refusal(command, before, "the handler refused it with " + named, written(reason));
     }
     @SuppressWarnings("ReferenceEquality")
     boolean isReplaced = update.state() != state;
@@ -230,9 +248,9 @@ final class ReplicatedMachine<S>
     if (onFinding != null && ++uncheckedCommands > roundTrip.lastBytes() / STRICT_BYTES) {
       uncheckedCommands = 0;
       check();
-      if (!finding().isEmpty()) {
+      if (!roundTrip.finding().isEmpty()) {
         onFinding.accept(
-            "'%s', after %s: %s".formatted(name, command.getClass().getName(), finding()));
+            "'%s', after %s: %s".formatted(name, command.getClass().getName(), roundTrip.finding()));
       }
     }
   }
@@ -249,7 +267,7 @@ final class ReplicatedMachine<S>
 
   @Override
   public String finding() {
-    return roundTrip.finding();
+    return roundTrip.finding().isEmpty() ? queryFinding : roundTrip.finding();
   }
 
   private byte[] tooEarly(int needed) {
@@ -284,29 +302,37 @@ final class ReplicatedMachine<S>
     }
   }
 
-  private void requireUnchanged(byte @Nullable [] before, Object command, Exception thrown) {
-    if (before != null && !Arrays.equals(before, values.write(STATE, state))) {
-      throw new IllegalStateException(
-          "The handler of "
-              + command.getClass().getName()
-              + " changed the state in place and then threw, so its caller would be wrongly told"
-              + " that nothing was done. Check the command before the first change.",
-          thrown);
-    }
+  /**
+   * Encodes a handler's refusal, which says "not done" only if the state is seen to be unchanged. A
+   * change in place is not undone, because that would need a copy of the state before each command.
+   */
+  private byte[] refusal(Object command, long before, String why, byte[] reason) {
+    return switch (watch.after(before, state)) {
+      case UNCHANGED -> ReplyLayout.refusedByHandler(true, why, reason);
+      case UNKNOWN ->
+          ReplyLayout.refusedByHandler(
+              false, "the state is too large to verify at this rate that it is unchanged, and " + why, reason);
+      case CHANGED -> {
+        String mistake =
+            ("the handler of %s changed the state in place and then gave up, so the command is"
+                    + " partly done. Check a command before the first change")
+                .formatted(command.getClass().getName());
+        LOG.warn("'{}': {}", name, mistake);
+        ApplicationErrors.report("a command is partly done", new IllegalStateException(mistake));
+        yield ReplyLayout.refusedByHandler(
+            false, "the state was changed in place before " + why, NO_REASON);
+      }
+    };
   }
 
-  /**
-   * Returns whether the exception is a deliberate refusal. Any other exception may be thrown after
-   * the handler has changed the state in place. Such a change is not undone, because that would
-   * need a copy of the state before each command.
-   */
-  private static boolean isRefusal(Exception thrown) {
-    return thrown instanceof IllegalArgumentException || thrown instanceof IllegalStateException;
+  private byte[] written(Object reason) {
+    byte[] reply = reply(reason);
+    return ReplyLayout.isReplied(reply) ? ReplyLayout.value(reply) : NO_REASON;
   }
 
   private void log(Object message, Exception thrown) {
     String type = message.getClass().getName();
-    if (isRefusal(thrown)) {
+    if (ThrownRefusals.isDeliberate(thrown, loader)) {
       LOG.debug("'{}': the handler of {} refused it", name, type, thrown);
     } else {
       LOG.warn("'{}': the handler of {} failed", name, type, thrown);
@@ -350,6 +376,11 @@ final class ReplicatedMachine<S>
     if (handler == null) {
       return ReplyLayout.refused("the member has no handler for it; add one with onQuery");
     }
+    Class<?> type = query.getClass();
+    if (changingQueries.contains(type)) {
+      return ReplyLayout.refused(changedBy(type));
+    }
+    long before = watchedQueries.add(type) ? watch.beforeAtAnyCost(state) : watch.before(state);
     try {
       return reply(
           Objects.requireNonNull(
@@ -357,7 +388,25 @@ final class ReplicatedMachine<S>
     } catch (Exception e) {
       log(query, e);
       return ReplyLayout.refused("the handler threw " + e);
+    } finally {
+      requireUnchanged(before, type);
     }
+  }
+
+  private void requireUnchanged(long before, Class<?> query) {
+    if (watch.after(before, state) == Verdict.CHANGED) {
+      changingQueries.add(query);
+      queryFinding = changedBy(query);
+      ChangedByQueryException changed = new ChangedByQueryException(queryFinding);
+      ApplicationErrors.report("a query has changed the state", changed);
+      throw changed;
+    }
+  }
+
+  private static String changedBy(Class<?> query) {
+    return ("the handler of the query %s has changed the state, so this member refuses that query."
+            + " Let the handler only read, or make it a command")
+        .formatted(query.getName());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
@@ -20,6 +21,9 @@ final class ReplyLayout {
   private static final int DIGITS = 2 * Long.BYTES;
   private static final int WITHHELD_BYTES = 1 + DIGITS;
 
+  /** Ends the text of a handler's refusal. No text in UTF-8 has this byte. */
+  private static final byte BY_HANDLER = (byte) 0xFE;
+
   private ReplyLayout() {}
 
   static byte[] replied(byte[] value) {
@@ -29,6 +33,20 @@ final class ReplyLayout {
   /** Encodes a refusal, which has left the state unchanged. */
   static byte[] refused(String why) {
     return failure(REFUSED, why);
+  }
+
+  /**
+   * Encodes a handler's refusal. Members need not agree on {@code isUnchanged}, because each decides
+   * by itself when it has the time to look.
+   *
+   * @param isUnchanged whether this member has seen that the handler left the state unchanged
+   * @param reason the serialized reason, or no bytes
+   */
+  static byte[] refusedByHandler(boolean isUnchanged, String why, byte[] reason) {
+    byte[] head = failure(isUnchanged ? REFUSED : NO_REPLY, why);
+    return isUnchanged && reason.length == 0
+        ? head
+        : ByteBuffer.allocate(head.length + 1 + reason.length).put(head).put(BY_HANDLER).put(reason).array();
   }
 
   /** Encodes the result of a handler that failed, or whose reply cannot be serialized. */
@@ -50,9 +68,7 @@ final class ReplyLayout {
   }
 
   static boolean isWithheld(byte[] reply) {
-    return is(NO_REPLY, reply)
-        && reply.length > WITHHELD_BYTES
-        && reply[reply.length - WITHHELD_BYTES] == WITHHELD;
+    return is(NO_REPLY, reply) && textEndsWith(WITHHELD, reply);
   }
 
   /** Encodes the placeholder for a reply that a member has no room to keep. */
@@ -70,8 +86,32 @@ final class ReplyLayout {
     return is(REPLIED, reply);
   }
 
+  /** Returns whether the request was refused, whether or not the state is known to be unchanged. */
   static boolean isRefused(byte[] reply) {
+    return isNotDone(reply) || (is(NO_REPLY, reply) && textEndsWith(BY_HANDLER, reply));
+  }
+
+  static boolean isNotDone(byte[] reply) {
     return is(REFUSED, reply);
+  }
+
+  /** Returns the serialized reason of a refusal, or null if there is none. */
+  static byte @Nullable [] reason(byte[] reply) {
+    int start = isRefused(reply) ? endOfText(reply) + 1 : reply.length;
+    return start < reply.length ? Arrays.copyOfRange(reply, start, reply.length) : null;
+  }
+
+  private static boolean textEndsWith(byte mark, byte[] reply) {
+    int end = endOfText(reply);
+    return end < reply.length && reply[end] == mark;
+  }
+
+  private static int endOfText(byte[] reply) {
+    int end = 1;
+    while (end < reply.length && reply[end] != BY_HANDLER && reply[end] != WITHHELD) {
+      end++;
+    }
+    return end;
   }
 
   private static boolean is(byte kind, byte[] reply) {
@@ -85,8 +125,7 @@ final class ReplyLayout {
   /** Returns why the reply has no value. */
   static String text(byte[] reply) {
     if (is(REFUSED, reply) || is(NO_REPLY, reply)) {
-      return new String(
-          reply, 1, reply.length - 1 - (isWithheld(reply) ? WITHHELD_BYTES : 0), UTF_8);
+      return new String(reply, 1, endOfText(reply) - 1, UTF_8);
     }
     return is(NOT_KEPT, reply)
         ? "the member had no room to keep its reply for a repeated request; use smaller replies,"
@@ -107,6 +146,9 @@ final class ReplyLayout {
     }
     if (isWithheld(reply)) {
       return HexFormat.fromHexDigitsToLong(new String(reply, reply.length - DIGITS, DIGITS, UTF_8));
+    }
+    if (isRefused(reply)) {
+      return REFUSED;
     }
     if (!isReplied(reply) || SerializedValues.mayBeCompressed(reply, 1)) {
       return reply.length == 0 ? 0 : reply[0];

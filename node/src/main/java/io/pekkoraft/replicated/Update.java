@@ -1,22 +1,26 @@
 package io.pekkoraft.replicated;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import io.pekkoraft.annotation.StableApi;
 import java.util.Objects;
 
 /**
- * The result of a command handler: the new state, and the reply to the caller.
+ * The result of a command handler: the new state and the reply to the caller, or a refusal.
  *
  * @param <S> the type of the state
  * @param <R> the type of the reply
  */
 @StableApi
 public final class Update<S, R> {
-  private final S state;
-  private final R reply;
+  private final @Nullable S state;
+  private final @Nullable R reply;
+  private final @Nullable Object refusal;
 
-  private Update(S state, R reply) {
+  private Update(@Nullable S state, @Nullable R reply, @Nullable Object refusal) {
     this.state = state;
     this.reply = reply;
+    this.refusal = refusal;
   }
 
   /**
@@ -27,16 +31,48 @@ public final class Update<S, R> {
   public static <S, R> Update<S, R> of(S state, R reply) {
     return new Update<>(
         Objects.requireNonNull(state, "the new state is null"),
-        Objects.requireNonNull(reply, "the reply is null; reply with Done.done() or an Optional"));
+        Objects.requireNonNull(reply, "the reply is null; reply with Done.done() or an Optional"), null);
   }
 
-  /** Returns the state after the command. */
+  /**
+   * Refuses the command. The caller's stage fails with a {@link
+   * io.pekkoraft.api.RaftRequestException}, whose method {@code refusal} returns the reason. A
+   * handler that changes the state in place must refuse before its first change.
+   *
+   * @param reason any value with a serializer, such as an enum constant or a record
+   * @throws NullPointerException if the reason is null
+   */
+  public static <S, R> Update<S, R> refuse(Object reason) {
+    return new Update<>(null, null, Objects.requireNonNull(reason, "the reason is null"));
+  }
+
+  /** Returns the reason, if this is a refusal. */
+  public Optional<Object> refusal() {
+    return Optional.ofNullable(refusal);
+  }
+
+  /**
+   * Returns the state after the command.
+   *
+   * @throws IllegalStateException if this is a refusal
+   */
   public S state() {
-    return state;
+    return present(state);
   }
 
-  /** Returns the reply to the caller. */
+  /**
+   * Returns the reply to the caller.
+   *
+   * @throws IllegalStateException if this is a refusal
+   */
   public R reply() {
-    return reply;
+    return present(reply);
+  }
+
+  private static <T> T present(@Nullable T part) {
+    if (part == null) {
+      throw new IllegalStateException("a refusal has neither a state nor a reply");
+    }
+    return part;
   }
 }

@@ -74,6 +74,14 @@ class ReplicatedFormatTest {
     assertThat(ReplyLayout.refused("no")).isEqualTo(hex("d1 6e6f"));
     assertThat(ReplyLayout.noReply("no")).isEqualTo(hex("d2 6e6f"));
     assertThat(ReplyLayout.text(hex("d1 6e6f"))).isEqualTo("no");
+    byte[] seen = ReplyLayout.refusedByHandler(true, "no", hex(FIVE));
+    byte[] unseen = ReplyLayout.refusedByHandler(false, "no", hex(FIVE));
+    assertThat(seen).isEqualTo(hex("d1 6e6f fe" + FIVE));
+    assertThat(unseen).isEqualTo(hex("d2 6e6f fe" + FIVE));
+    assertThat(ReplyLayout.text(unseen)).isEqualTo("no");
+    assertThat(ReplyLayout.reason(unseen)).isEqualTo(hex(FIVE));
+    assertThat(ReplyLayout.isNotDone(unseen)).isFalse();
+    assertThat(ReplyLayout.isRefused(unseen)).isTrue();
     assertThat(ReplyLayout.refused("x".repeat(1025))).hasSize(1 + 1024);
   }
 

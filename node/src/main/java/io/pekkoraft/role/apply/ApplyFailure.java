@@ -1,5 +1,6 @@
 package io.pekkoraft.role.apply;
 
+import io.pekkoraft.machine.ChangedByQueryException;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
@@ -197,13 +198,17 @@ final class ApplyFailure {
     threw = failedAtNanos - resumedAtNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
     needsOperator = cause instanceof UnknownVersionException;
     lost = cause instanceof StateLostException ofState ? ofState : null;
+    boolean isOfQuery = cause instanceof ChangedByQueryException;
     isTransient =
-        lost == null ? TransientIoException.isCauseOf(cause) : lost.mayPass() && isSoleMember();
+        lost == null
+            ? isOfQuery || TransientIoException.isCauseOf(cause)
+            : lost.mayPass() && isSoleMember();
     if (isTransient) {
       retryPauseNanos = nextRetryPauseNanos();
       mayBeCommand =
           !(index == base
               || lost != null
+              || isOfQuery
               || cause instanceof LocalFailure
               || cause instanceof StoreNotOpenedException);
     }
@@ -213,6 +218,7 @@ final class ApplyFailure {
     String how = index == base ? "the state machine cannot restore its state at that entry: " : "";
     boolean explainsItself =
         needsOperator
+            || isOfQuery
             || cause instanceof StoreNotOpenedException
             || cause instanceof UnreadableCommandException;
     String what = explainsItself ? String.valueOf(cause.getMessage()) : how + cause;
@@ -232,6 +238,9 @@ final class ApplyFailure {
   }
 
   private String advice(Throwable cause, boolean wasRestoring) {
+    if (cause instanceof ChangedByQueryException) {
+      return "this member rebuilds its state from its snapshot and its log, and goes on by itself";
+    }
     if (isTransient) {
       return TRANSIENT_ADVICE
           + (mayBeCommand

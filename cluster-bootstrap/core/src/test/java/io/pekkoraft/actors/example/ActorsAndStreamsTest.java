@@ -136,7 +136,7 @@ class ActorsAndStreamsTest {
             failure -> assertThat(failure.outcome()).isInstanceOf(Outcome.Rejected.class));
 
     checkout.tell(new Checkout.Order(0, customer.getRef()));
-    assertThat(customer.receiveMessage()).startsWith("not booked").contains("at least one ticket");
+    assertThat(customer.receiveMessage()).startsWith("not booked").contains("NO_TICKETS");
   }
 
   private static void followMap(ActorTestKit a, RaftStructures shared) {

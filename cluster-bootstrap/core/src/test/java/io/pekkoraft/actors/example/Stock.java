@@ -9,6 +9,8 @@ final class Stock extends Replicated<Integer> {
   /** The reply tells whether there were enough tickets. */
   record Take(int tickets) implements Command<Boolean>, CborSerializable {}
 
+  enum Refusal implements CborSerializable { NO_TICKETS }
+
   Stock() {
     super("stock");
   }
@@ -25,7 +27,7 @@ final class Stock extends Replicated<Integer> {
             Take.class,
             (left, take) -> {
               if (take.tickets() < 1) {
-                throw new IllegalArgumentException("take at least one ticket");
+                return Update.refuse(Refusal.NO_TICKETS);
               }
               return take.tickets() <= left
                   ? Update.of(left - take.tickets(), true)

@@ -18,6 +18,8 @@ final class Seats extends Replicated<Seats.State> {
 
   record Taken() implements Query<Integer>, Json {}
 
+  enum Refusal implements Json { NO_NAME }
+
   Seats() {
     super("seats");
   }
@@ -36,7 +38,7 @@ final class Seats extends Replicated<Seats.State> {
 
   private static Update<State, Integer> book(State state, Book book) {
     if (book.guest().isBlank()) {
-      throw new IllegalArgumentException("a guest needs a name");
+      return Update.refuse(Refusal.NO_NAME);
     }
     List<String> guests = new ArrayList<>(state.guests());
     guests.add(book.guest());

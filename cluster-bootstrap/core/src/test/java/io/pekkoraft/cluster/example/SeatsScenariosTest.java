@@ -74,8 +74,8 @@ class SeatsScenariosTest {
       delimiter = '|',
       value = {
         "commit x = Book(\"ann\") at a; expect x replied 2 | ms x replied 1.",
-        "commit Book(\"\") at a | a guest needs a name",
-        "propose x = Book(\"\") at a; await x rejected \"full\" | a guest needs a name",
+        "commit Book(\"\") at a | NO_NAME",
+        "propose x = Book(\"\") at a; await x rejected \"full\" | NO_NAME",
         "crash a b; commit Book(\"ann\") at c | expected the command to be committed",
         "expect no leader | mvn test -Dtest=SeatsScenariosTest -Draft.scenarios.only='a.scenario'",
         "commit at a | a.scenario:4: expected a command of 'seats'",

@@ -33,7 +33,7 @@ class SeatsTest {
     assertThat(cluster.read(leader, new Taken())).isEqualTo(2);
     assertThatThrownBy(() -> cluster.ask(leader, new Book("")))
         .isInstanceOf(RaftRequestException.class)
-        .hasMessageContaining("a guest needs a name");
+        .hasMessageContaining("NO_NAME");
   }
 
   // docs: end

@@ -21,6 +21,9 @@ public class Bank extends Replicated<Bank.Accounts> {
 
   record Receipt(boolean paid, long balance) implements CborSerializable {}
 
+  // The reasons for which a command is refused.
+  enum Refusal implements CborSerializable { NOT_POSITIVE }
+
   // The state.
   record Accounts(Map<String, Long> balances) implements CborSerializable {
     long balance(String account) {
@@ -52,23 +55,22 @@ public class Bank extends Replicated<Bank.Accounts> {
   }
 
   static Update<Accounts, Long> deposit(Accounts state, String account, long amount) {
-    Accounts next = state.plus(account, positive(amount));
+    if (amount <= 0) {
+      return Update.refuse(Refusal.NOT_POSITIVE);
+    }
+    Accounts next = state.plus(account, amount);
     return Update.of(next, next.balance(account));
   }
 
   static Update<Accounts, Receipt> withdraw(Accounts state, String account, long amount) {
-    if (state.balance(account) < positive(amount)) {
+    if (amount <= 0) {
+      return Update.refuse(Refusal.NOT_POSITIVE);
+    }
+    if (state.balance(account) < amount) {
       return Update.of(state, new Receipt(false, state.balance(account)));
     }
     Accounts next = state.plus(account, -amount);
     return Update.of(next, new Receipt(true, next.balance(account)));
-  }
-
-  static long positive(long amount) {
-    if (amount <= 0) {
-      throw new IllegalArgumentException("the amount must be positive"); // refuses the command
-    }
-    return amount;
   }
 }
 // docs: end

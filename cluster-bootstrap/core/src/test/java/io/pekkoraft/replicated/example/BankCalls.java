@@ -57,10 +57,13 @@ final class BankCalls {
             .ask(new Deposit("ann", amount))
             .thenApply(balance -> "The balance is " + balance)
             .exceptionally(
-                thrown ->
-                    thrown.getCause() instanceof RaftRequestException e && !e.mayBeDone()
-                        ? "Nothing has changed. " + e.getMessage()
-                        : "The deposit may have been made.");
+                thrown -> {
+                  var failure = (RaftRequestException) thrown.getCause();
+                  return failure
+                      .refusal(Bank.Refusal.class)
+                      .map(reason -> "The bank has refused: " + reason)
+                      .orElse(failure.mayBeDone() ? "It may have been paid." : "Try again.");
+                });
     // docs: end
     return report;
   }

@@ -70,11 +70,9 @@ class BankCallsTest {
           Objects.requireNonNull(call(cluster, "a", bank -> bank.member().status()).leader())
               .value();
       assertThat(deposit(cluster, leader, 1)).isEqualTo("The balance is 201");
-      assertThat(deposit(cluster, leader, -1))
-          .startsWith("Nothing has changed. Deposit to 'bank' was not done")
-          .endsWith("the amount must be positive");
+      assertThat(deposit(cluster, leader, -1)).isEqualTo("The bank has refused: NOT_POSITIVE");
       cluster.isolate(leader);
-      assertThat(deposit(cluster, leader, 1)).isEqualTo("The deposit may have been made.");
+      assertThat(deposit(cluster, leader, 1)).isEqualTo("It may have been paid.");
     }
   }
 

@@ -1,0 +1,75 @@
+package io.pekkoraft.replicated;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells whether a handler has left the state unchanged, by a {@link ValueDigest} before and after
+ * it.
+ *
+ * <p>Nothing says in advance that a command will be refused, and no cheaper test sees a change in
+ * place. A digest takes time in proportion to the state, so the digests get at most a twentieth of
+ * the time. That covers every request to a small state, and to a larger one under light load. Other
+ * requests go unwatched, and then nothing is claimed about them.
+ */
+final class StateWatch {
+  /** What a handler has done to the state. */
+  enum Verdict {
+    UNCHANGED,
+    CHANGED,
+    UNKNOWN
+  }
+
+  /** The time that digests may take in one burst, after a quiet period. */
+  private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** A digest uses up this multiple of the time that it takes. */
+  private static final long LEAST_FACTOR = 20;
+
+  /**
+   * The factor is at least the digest's time in this unit. A long digest delays a request
+   * noticeably, so it must be rarer.
+   */
+  private static final long FACTOR_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
+
+  private static final long MOST_FACTOR = 1000;
+
+  private final LongSupplier monotonicNanos;
+  private long dueNanos;
+  private long tookNanos;
+
+  StateWatch(LongSupplier monotonicNanos) {
+    this.monotonicNanos = monotonicNanos;
+    dueNanos = monotonicNanos.getAsLong() - LEAST_FACTOR * BURST_NANOS;
+  }
+
+  /** Returns the argument for {@link #after}. Takes a digest only if there is time for it. */
+  long before(Object state) {
+    long now = monotonicNanos.getAsLong();
+    return now - dueNanos < 0 ? ValueDigest.UNKNOWN : digest(state, now);
+  }
+
+  /** Like {@link #before}, whether or not there is time. */
+  long beforeAtAnyCost(Object state) {
+    return digest(state, monotonicNanos.getAsLong());
+  }
+
+  Verdict after(long before, Object state) {
+    if (before == ValueDigest.UNKNOWN) {
+      return Verdict.UNKNOWN;
+    }
+    return beforeAtAnyCost(state) == before ? Verdict.UNCHANGED : Verdict.CHANGED;
+  }
+
+  private long digest(Object state, long beganNanos) {
+    long digest = ValueDigest.of(state);
+    long nanos = monotonicNanos.getAsLong() - beganNanos;
+    // Ignore a single slow digest: class loading or a process pause may have delayed it.
+    long usualNanos = Math.min(tookNanos, nanos);
+    tookNanos = nanos;
+    long earliestNanos = beganNanos - LEAST_FACTOR * BURST_NANOS;
+    long factor = Math.max(LEAST_FACTOR, Math.min(MOST_FACTOR, usualNanos / FACTOR_NANOS));
+    dueNanos = (dueNanos - earliestNanos < 0 ? earliestNanos : dueNanos) + factor * usualNanos;
+    return digest;
+  }
+}

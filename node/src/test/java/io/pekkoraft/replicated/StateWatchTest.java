@@ -1,0 +1,67 @@
+package io.pekkoraft.replicated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.replicated.StateWatch.Verdict;
+import java.util.AbstractList;
+import org.junit.jupiter.api.Test;
+
+final class StateWatchTest {
+  private static final long MILLIS = 1_000_000;
+
+  private long nowNanos = Long.MAX_VALUE - 1000 * MILLIS;
+  private long spentNanos;
+  private long digestNanos;
+  private final StateWatch watch = new StateWatch(() -> nowNanos);
+
+  /** A state whose digest takes {@link #digestNanos}. */
+  private final Object state =
+      new AbstractList<Integer>() {
+        @Override
+        public Integer get(int index) {
+          nowNanos += digestNanos;
+          spentNanos += digestNanos;
+          return 1;
+        }
+
+        @Override
+        public int size() {
+          return 1;
+        }
+      };
+
+  /** Returns how many of the requests were watched. */
+  private int run(int requests, long pauseNanos) {
+    int watched = 0;
+    for (int i = 0; i < requests; i++) {
+      nowNanos += pauseNanos;
+      watched += watch.after(watch.before(state), state) == Verdict.UNCHANGED ? 1 : 0;
+    }
+    return watched;
+  }
+
+  @Test
+  void every_request_to_a_small_state_is_watched_even_after_a_pause_of_the_process() {
+    digestNanos = 200;
+    assertThat(run(1000, 10_000)).isEqualTo(1000);
+    digestNanos = 30_000 * MILLIS;
+    watch.before(state);
+    digestNanos = 200;
+    assertThat(run(1000, 10_000)).isEqualTo(1000);
+  }
+
+  @Test
+  void digests_of_a_large_state_take_a_twentieth_of_the_time_and_a_light_load_is_watched_again() {
+    digestNanos = MILLIS;
+    assertThat(run(100_000, MILLIS)).isBetween(2000, 3000);
+    assertThat(spentNanos).isLessThan(5500 * MILLIS);
+    run(1, 1000 * MILLIS);
+    assertThat(run(100, 50 * MILLIS)).isEqualTo(100);
+  }
+
+  @Test
+  void digests_that_delay_a_request_noticeably_are_rare() {
+    digestNanos = 250 * MILLIS;
+    assertThat(run(1000, 1000 * MILLIS)).isBetween(2, 4);
+  }
+}
