@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import org.apache.pekko.annotation.InternalApi;
 import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -62,4 +63,13 @@ public interface CommandContext {
    *     or 16 MiB. Catch the exception and answer the command with an error
    */
   void effect(byte[] content);
+
+  /**
+   * Returns whether a {@link TypedStateMachine} has to pass over this command if it cannot decode
+   * it, as release 0.6.0 does. The call also asks the leader to end that rule.
+   */
+  @InternalApi
+  default boolean passesOverUnreadable() {
+    return false;
+  }
 }

@@ -18,16 +18,13 @@ import org.slf4j.LoggerFactory;
  * or other methods of {@code StateMachine}. {@code Replicated} has a reply type for each command,
  * and it retries safely.
  *
- * <p>A member ignores a command that it cannot decode, such as one with a class or an enum constant
- * that it does not know. The outcome is {@code Indeterminate}, because the command stays in the
- * log, and a member with a newer codec applies it. All members must therefore be able to decode the
- * same commands: upgrade them all before a client sends new ones. The member does not stop at a
- * command that it cannot decode, because one client could then stop the whole group.
+ * <p>A member stops applying at a command that it cannot decode, such as one with a class or an
+ * enum constant that it does not know. It goes on when it is restarted with a codec that reads the
+ * command, or when the command is {@linkplain RaftGroup#skip skipped}. So upgrade all members before
+ * a client sends a new kind of command. Only a command that was committed before all members ran
+ * release 0.7.0 is passed over instead, and its outcome is {@code Indeterminate}.
  *
- * <p>A {@link LinkageError} or {@link VirtualMachineError} during decoding concerns only one
- * process. In that case the member does not ignore the command, but stops applying, as if {@link
- * #onCommand} had thrown the error. If an answer cannot be encoded, the command still takes effect,
- * and its client is told so.
+ * <p>If an answer cannot be encoded, the command still takes effect, and its client is told so.
  */
 @StableApi
 public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
@@ -55,11 +52,15 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
 
   @Override
   public final byte[] apply(CommandContext context, byte[] command) {
+    boolean passesOver = context.passesOverUnreadable();
     C read;
     try {
       read = codecs.commands().fromBytes(command);
     } catch (Throwable e) {
       rethrowIfProcessSpecific(e);
+      if (!passesOver) {
+        throw new IllegalStateException("the codec cannot read the command: " + Printable.of(e), e);
+      }
       LOG.warn(
           "the command at index {} cannot be read, and is passed over. If another member has"
               + " applied it with a newer codec, go on with the rollout, although results differ,"

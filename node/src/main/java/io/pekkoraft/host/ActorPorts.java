@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
@@ -223,6 +224,11 @@ final class ActorPorts implements NodePorts {
   public long storedIndex() {
     return stateMachine.storedIndex();
   }
+
+  @Override
+ public UnreadableCommands unreadableCommands() {
+ return stateMachine.unreadableCommands();
+ }
 
   @Override
   public KeyRoom keyRoom() {

@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
@@ -43,6 +44,11 @@ record ApplicationMachine(
   @Override
   public @Nullable VaryingResults varyingResults() {
     return stateMachine instanceof VaryingResults varying ? varying : null;
+  }
+
+  @Override
+  public boolean isTyped() {
+    return stateMachine instanceof TypedStateMachine;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.host;
 
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.Applier;
@@ -112,6 +113,10 @@ final class StateMachinePort {
   long storedIndex() {
     return applier.storedIndex();
   }
+
+  UnreadableCommands unreadableCommands() {
+ return applier.unreadableCommands();
+ }
 
   KeyRoom keyRoom() {
     return applier.keyRoom();

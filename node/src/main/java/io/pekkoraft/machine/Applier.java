@@ -62,6 +62,7 @@ public final class Applier {
   private EffectRunner effectRunner = new EffectRunner();
   private ProtocolState own = new ProtocolState();
   private volatile KeyRoom keyRoom = KeyRoom.UNUSED;
+  private volatile UnreadableCommands unreadable = UnreadableCommands.IRRELEVANT;
   private long appliedIndex;
   private long appliedHash = ChainHash.EMPTY;
 
@@ -116,6 +117,12 @@ public final class Applier {
    */
   public KeyRoom keyRoom() {
     return keyRoom;
+  }
+
+  /** Returns the rule for unreadable commands, as of the last report to the member. Thread-safe. */
+  public UnreadableCommands unreadableCommands() {
+    UnreadableCommands known = unreadable;
+    return known == UnreadableCommands.IRRELEVANT && machine.isTyped() ? UnreadableCommands.PASSED_OVER : known;
   }
 
   /** The newest version that the state machine knows. */
@@ -374,6 +381,7 @@ public final class Applier {
    * @param heldFrom the lowest index at which the store's last commit is reported as held
    */
   private NodeCommand.Applied applied(int[] results, long heldFrom) {
+    unreadable = own.unreadableCommands();
     keyRoom = own.sessions().keyRoom(machine.varyingResults());
     machine.sessionsUse(own.sessions().bytes(), keyRoom.limitBytes(), own.sessions()::knowsKey);
     StatePosition ahead = store == null ? null : store.commitWith(heldFrom);

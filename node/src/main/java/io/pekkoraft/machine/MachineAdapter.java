@@ -37,6 +37,11 @@ public interface MachineAdapter {
     return null;
   }
 
+  /** Returns whether the state machine is a {@link io.pekkoraft.api.TypedStateMachine}. */
+  default boolean isTyped() {
+    return false;
+  }
+
   /** Switches the state machine to the given version. */
   void useVersion(int version);
 

@@ -26,7 +26,8 @@ public final class ProtocolState {
   private static final int VERSION_WITHOUT_MACHINE = 3;
   private static final int VERSION_WITHOUT_EPOCH = 4;
   private static final int VERSION_WITHOUT_KEY_LIMIT = 5;
-  private static final int VERSION = 6;
+  private static final int VERSION_WITHOUT_STOP = 6;
+  private static final int VERSION = 7;
 
   /** The initial version of a state machine. */
   private static final int INITIAL_MACHINE_VERSION = 1;
@@ -39,6 +40,9 @@ public final class ProtocolState {
   private long logTimeNanos;
   private int machineVersion;
   private NamedEpoch named;
+
+  /** Only {@code STOP} is replicated. The others record whether the state machine has asked. */
+  private UnreadableCommands unreadable = UnreadableCommands.IRRELEVANT;
 
   public ProtocolState() {
     this(
@@ -112,6 +116,10 @@ public final class ProtocolState {
     return !effects.isEmpty() || (!named.exists() && sessions.hasRefused());
   }
 
+  UnreadableCommands unreadableCommands() {
+    return unreadable;
+  }
+
   EffectTable effects() {
     return effects;
   }
@@ -128,6 +136,7 @@ public final class ProtocolState {
         && effects.isEmpty()
         && machineVersion == INITIAL_MACHINE_VERSION
         && !named.exists()
+        && unreadable != UnreadableCommands.STOP
         && !sessions.hasKeyLimit();
   }
 
@@ -180,6 +189,10 @@ public final class ProtocolState {
     if (request instanceof SessionRequest.NameEpoch name) {
       named = new NamedEpoch(name.epoch(), call.term());
       effects.name(name.fromIndex(), named.origin(call.term()));
+      return new Outcome.Committed(call.index(), new byte[0]);
+    }
+    if (request instanceof SessionRequest.StopAtUnreadable) {
+      unreadable = UnreadableCommands.STOP;
       return new Outcome.Committed(call.index(), new byte[0]);
     }
     return sessions.apply(call.index(), request, logTimeNanos, named.exists(), varying, call);
@@ -287,6 +300,14 @@ public final class ProtocolState {
     }
 
     @Override
+    public boolean passesOverUnreadable() {
+      if (unreadable == UnreadableCommands.IRRELEVANT) {
+        unreadable = UnreadableCommands.PASSED_OVER;
+      }
+      return unreadable == UnreadableCommands.PASSED_OVER;
+    }
+
+    @Override
     public void startTimer(String name, Duration after) {
       checkIsValid();
       timers.start(name, after, hasTimestamp ? logTimeNanos : TimerTable.UNKNOWN);
@@ -360,16 +381,19 @@ public final class ProtocolState {
     if (version >= VERSION_WITHOUT_KEY_LIMIT) {
       named.write(out);
     }
-    if (version >= VERSION) {
-      out.writeLong(sessions.keyLimitBytes());
+    if (version >= VERSION_WITHOUT_STOP) {
+      out.writeLong(sessions.hasKeyLimit() ? sessions.keyLimitBytes() : 0);
     }
     out.flush();
   }
 
   /** Returns the oldest format version that can represent this state. */
   private int formatVersion() {
-    if (sessions.hasKeyLimit()) {
+    if (unreadable == UnreadableCommands.STOP) {
       return VERSION;
+    }
+    if (sessions.hasKeyLimit()) {
+      return VERSION_WITHOUT_STOP;
     }
     if (named.exists()) {
       return VERSION_WITHOUT_KEY_LIMIT;
@@ -404,8 +428,12 @@ public final class ProtocolState {
             version >= VERSION_WITHOUT_MACHINE ? EffectTable.read(in, hasEpoch) : new EffectTable(),
             version >= VERSION_WITHOUT_EPOCH ? in.readInt() : INITIAL_MACHINE_VERSION,
             hasEpoch ? NamedEpoch.read(in) : NamedEpoch.NONE);
+    long keyLimitBytes = version >= VERSION_WITHOUT_STOP ? in.readLong() : 0;
+    if (keyLimitBytes != 0) {
+      state.sessions.limitKeys(keyLimitBytes);
+    }
     if (version >= VERSION) {
-      state.sessions.limitKeys(in.readLong());
+      state.unreadable = UnreadableCommands.STOP;
     }
     return state;
   }

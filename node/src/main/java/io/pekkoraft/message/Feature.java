@@ -52,7 +52,13 @@ public enum Feature {
   OUTVOTING(8),
 
   /** The message {@link LogEndReport}, with which a member on copied files prepares its vote. */
-  LOG_ENDS(9);
+  LOG_ENDS(9),
+
+  /**
+   * The log entry {@link io.pekkoraft.layout.SessionRequest.StopAtUnreadable}, and the format of the
+   * snapshots that are taken after that entry.
+   */
+  STOP_AT_UNREADABLE(10);
 
   /** The bits of all features of this version, in the form of {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 final class FailingCodecTest {
   private static final Codec<String> TEXT = Codec.text();
 
-  /** A stub that supports only {@code index()}. */
+  /** A stub of an entry from release 0.6.0, which supports only what a typed state machine calls. */
   private static final CommandContext CONTEXT =
       (CommandContext)
           Proxy.newProxyInstance(
               CommandContext.class.getClassLoader(),
               new Class<?>[] {CommandContext.class},
-              (proxy, method, arguments) -> 1L);
+              (proxy, method, arguments) -> method.getName().equals("index") ? (Object) 1L : true);
 
   private final List<String> applied = new ArrayList<>();
   private final List<byte[]> log = new ArrayList<>();

@@ -172,6 +172,14 @@ public sealed interface SessionRequest {
     }
   }
 
+  /** From this entry on, a typed state machine stops at a command that it cannot decode. */
+  record StopAtUnreadable() implements SessionRequest {
+    @Override
+    public byte[] toBytes() {
+      return begin(12, 0).toBytes();
+    }
+  }
+
   byte[] toBytes();
 
   /** Whether these are the bytes of a {@link Timed}. */
@@ -218,6 +226,7 @@ public sealed interface SessionRequest {
             case 9 -> new RaiseVersion(Fields.readVersion(input));
             case 10 -> new NameEpoch(counter(input), input.readLong());
             case 11 -> new LimitKeys(counter(input));
+            case 12 -> new StopAtUnreadable();
             default -> throw new MalformedBytesException("unknown session operation " + operation);
           };
       Fields.expectEnd(input);

@@ -10,7 +10,6 @@ import io.pekkoraft.api.TypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.NoSuchElementException;
 import org.junit.jupiter.api.Test;
 
 /** Tests a client that uses the application's own command and reply types. */
@@ -56,7 +55,7 @@ class TypedClientTest {
     TypedClient<String, String> other = cluster.client(new Codecs<>(TEXT, TEXT, TEXT));
     cluster.expectError(NumberFormatException.class);
     assertThatThrownBy(() -> other.call(leader, "three"))
-        .isInstanceOf(NoSuchElementException.class)
-        .hasMessageContaining("cannot read the command");
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("the codec cannot read the command");
   }
 }

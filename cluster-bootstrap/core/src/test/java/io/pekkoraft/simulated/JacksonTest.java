@@ -172,7 +172,6 @@ final class JacksonTest {
     group.cluster.expectError(IOException.class);
     long before = sum();
     assertThat(why(propose(new Unreadable(1, 2)))).isInstanceOf(Outcome.Rejected.class);
-    assertThat(proposeUnchecked(new Unreadable(1, 2))).isInstanceOf(Outcome.Committed.class);
     assertThat(propose(new Add(5, true)).answer()).isEqualTo(new Sum(before + 5));
     group.restartAll();
     assertThat(sum()).isEqualTo(before + 5);

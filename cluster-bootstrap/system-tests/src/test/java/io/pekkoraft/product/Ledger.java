@@ -78,7 +78,12 @@ class Ledger implements StateMachine {
       case UNREADABLE -> {
         // A replay with a newer codec would apply the command, so it must not count as failed.
         history.apply(state, command.id(), version);
-        return new OlderCodec().apply(context, bytes);
+        try {
+          return new OlderCodec().apply(context, bytes);
+        } catch (IllegalStateException stops) {
+          // POISON covers the stop itself. This result shows whether all members stop at one entry.
+          return new byte[] {-1};
+        }
       }
     }
     state = history.apply(state, command.id(), version);

@@ -1,5 +1,6 @@
 package io.pekkoraft.role.context;
 
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogPosition;
@@ -253,6 +254,11 @@ public final class NodeContext {
   public boolean understands(Feature feature) {
     return feature.isIn(ports.features());
   }
+
+  /** See {@link NodePorts#unreadableCommands}. */
+ public UnreadableCommands unreadableCommands() {
+ return ports.unreadableCommands();
+ }
 
   /** See {@link NodePorts#keyRoom}. */
   public KeyRoom keyRoom() {

@@ -1,5 +1,6 @@
 package io.pekkoraft.role.context;
 
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.KeptLog;
@@ -140,6 +141,11 @@ public interface NodePorts {
 
   /** See {@link Applier#storedIndex}. */
   long storedIndex();
+
+  /** See {@link Applier#unreadableCommands}. */
+ default UnreadableCommands unreadableCommands() {
+ return UnreadableCommands.IRRELEVANT;
+ }
 
   /** See {@link Applier#keyRoom}. */
   KeyRoom keyRoom();

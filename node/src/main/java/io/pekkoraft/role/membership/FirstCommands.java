@@ -1,5 +1,6 @@
 package io.pekkoraft.role.membership;
 
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
@@ -43,7 +44,8 @@ public final class FirstCommands {
     this.version = version;
     this.liveness = liveness;
     this.held = new HeldRequests(node.settings());
-    this.arePending = node.version() > 1 && isUnused(node.state().log());
+    boolean mayRise = node.version() > 1 || node.unreadableCommands() == UnreadableCommands.PASSED_OVER;
+    this.arePending = mayRise && isUnused(node.state().log());
   }
 
   /**
@@ -70,6 +72,7 @@ public final class FirstCommands {
     try {
       SessionRequest request = SessionEntry.ofPayload(entry.payload()).request();
       return request instanceof SessionRequest.RaiseVersion
+          || request instanceof SessionRequest.StopAtUnreadable
           || request instanceof SessionRequest.NameEpoch;
     } catch (MalformedBytesException ofNewerRelease) {
       return false;
@@ -78,7 +81,7 @@ public final class FirstCommands {
 
   /**
    * Returns whether the group's first commands are still to come. The result is false once a
-   * command has been let through, or if the state machine has only one version.
+   * command has been let through, or if there is nothing to activate.
    */
   public boolean arePending() {
     return arePending;

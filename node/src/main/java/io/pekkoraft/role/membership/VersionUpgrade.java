@@ -1,5 +1,6 @@
 package io.pekkoraft.role.membership;
 
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each member reports the newest version that it supports. A report does not count if the member
  * has since restarted or gone silent, because the member may come back with an older state machine.
+ *
+ * <p>The rule for {@link UnreadableCommands} is changed in the same way.
  */
 public final class VersionUpgrade {
   private final NodeContext node;
@@ -54,12 +57,15 @@ public final class VersionUpgrade {
    * heartbeat, and more often while {@link FirstCommands} holds commands.
    */
   public @Nullable ClientRequest raise() {
-    if (activeVersion == 0
-        || (pending != null && !pending.isDone())
-        || !allKnow(activeVersion + 1)) {
+    if (activeVersion == 0 || (pending != null && !pending.isDone())) {
+      return null;
+    } else if (allKnow(activeVersion + 1)) {
+      pending = new InternalRequest(new SessionRequest.RaiseVersion(activeVersion + 1));
+    } else if (mayStopAtUnreadable(false)) {
+      pending = new InternalRequest(new SessionRequest.StopAtUnreadable());
+    } else {
       return null;
     }
-    pending = new InternalRequest(new SessionRequest.RaiseVersion(activeVersion + 1));
     return pending;
   }
 
@@ -71,7 +77,21 @@ public final class VersionUpgrade {
    */
   boolean mayRise(boolean expectsSilent) {
     int next = Math.max(1, activeVersion) + 1;
-    return expectsSilent ? noneLacks(next) : allKnow(next);
+    return (expectsSilent ? noneLacks(next) : allKnow(next)) || mayStopAtUnreadable(expectsSilent);
+  }
+
+  private boolean mayStopAtUnreadable(boolean expectsSilent) {
+    Feature feature = Feature.STOP_AT_UNREADABLE;
+    return node.unreadableCommands() == UnreadableCommands.PASSED_OVER
+        && node.understands(feature)
+        && node.state().configuration().members().stream()
+            .map(Member::id)
+            .filter(id -> !id.equals(node.self()))
+            .allMatch(
+                id ->
+                    expectsSilent
+                        ? !node.isKnownToLack(id, feature)
+                        : node.isUnderstoodBy(id, feature) && liveness.answers(id) && replication.version(id) != 0);
   }
 
   private boolean noneLacks(int version) {
@@ -99,6 +119,9 @@ public final class VersionUpgrade {
       return null;
     } else if (hasEpoch && !member.witness() && !node.isUnderstoodBy(member.id(), Feature.EPOCHS)) {
       return Feature.EPOCHS;
+    } else if (node.unreadableCommands() == UnreadableCommands.STOP
+        && !node.isUnderstoodBy(member.id(), Feature.STOP_AT_UNREADABLE)) {
+      return Feature.STOP_AT_UNREADABLE;
     }
     boolean lacks = hasKeyLimit && !node.isUnderstoodBy(member.id(), Feature.KEY_LIMIT);
     return lacks ? Feature.KEY_LIMIT : null;

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.engine;
 
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
@@ -242,6 +243,11 @@ public final class SimulatedProcess implements NodePorts {
   public long storedIndex() {
     return machine.storedIndex();
   }
+
+  @Override
+ public UnreadableCommands unreadableCommands() {
+ return machine.unreadableCommands();
+ }
 
   @Override
   public KeyRoom keyRoom() {

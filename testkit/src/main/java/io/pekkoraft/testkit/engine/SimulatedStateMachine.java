@@ -1,5 +1,7 @@
 package io.pekkoraft.testkit.engine;
 
+import io.pekkoraft.machine.UnreadableCommands;
+import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
@@ -91,6 +93,10 @@ final class SimulatedStateMachine {
   long storedIndex() {
     return applier.storedIndex();
   }
+
+  UnreadableCommands unreadableCommands() {
+ return applier.unreadableCommands();
+ }
 
   KeyRoom keyRoom() {
     return applier.keyRoom();
@@ -320,6 +326,11 @@ final class SimulatedStateMachine {
               && application.machine() instanceof VaryingResults varying
           ? varying
           : null;
+    }
+
+    @Override
+    public boolean isTyped() {
+      return state instanceof ApplicationState application && application.machine() instanceof TypedStateMachine;
     }
 
     @Override

@@ -80,6 +80,11 @@ public final class TimerChecks {
         }
 
         @Override
+        public boolean passesOverUnreadable() {
+          return context.passesOverUnreadable();
+        }
+
+        @Override
         public Duration time() {
           return context.time();
         }

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
@@ -200,6 +201,11 @@ final class ScriptedPorts implements NodePorts {
   public int allowedVersion() {
     return delegate.allowedVersion();
   }
+
+  @Override
+ public UnreadableCommands unreadableCommands() {
+ return delegate.unreadableCommands();
+ }
 
   @Override
   public KeyRoom keyRoom() {
