@@ -1,5 +1,8 @@
 package io.pekkoraft.product;
 
+import java.util.Collections;
+import java.util.List;
+import java.util.ArrayList;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -14,8 +17,9 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  *     {@code LinkedHashSet} differs from its deserialized copy. A reply differs only if it has
  *     several marks.
  * @param isSpoiled whether the serializer throws when writing this state
+ * @param slips has one element for each handler that has changed this state in place and refused
  */
-record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
+record Chain(long hash, Set<Long> marks, boolean isSpoiled, List<Boolean> slips) {
   static final String ERROR = "this chain is spoiled";
   static final String CONFIG =
       """
@@ -25,11 +29,11 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
           .formatted(Serializer.class.getName(), Chain.class.getName());
 
   static Chain of(long hash) {
-    return new Chain(hash, new HashSet<>(), false);
+    return new Chain(hash, new HashSet<>(), false, new ArrayList<>());
   }
 
   Chain marked(int count) {
-    return new Chain(hash, new LinkedHashSet<>(List.of(2L, 1L).subList(0, count)), false);
+    return new Chain(hash, new LinkedHashSet<>(List.of(2L, 1L).subList(0, count)), false, slips);
   }
 
   /** Whether this is the deserialized copy of a marked chain. */
@@ -38,7 +42,7 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
   }
 
   Chain spoiled() {
-    return new Chain(hash, marks, true);
+    return new Chain(hash, marks, true, slips);
   }
 
   public static final class Serializer extends SerializerWithStringManifest {
@@ -57,7 +61,7 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
       if (((Chain) chain).isSpoiled()) {
         throw new IllegalArgumentException(ERROR);
       }
-      return ByteBuffer.allocate(Long.BYTES + 1)
+      return ByteBuffer.allocate(Long.BYTES + 1 + ((Chain) chain).slips().size())
           .putLong(((Chain) chain).hash())
           .put((byte) ((Chain) chain).marks().size())
           .array();
@@ -66,7 +70,7 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
       Chain written = of(ByteBuffer.wrap(bytes).getLong()).marked(bytes[Long.BYTES]);
-      return new Chain(written.hash(), new HashSet<>(written.marks()), false);
+      return new Chain(written.hash(), new HashSet<>(written.marks()), false, new ArrayList<>(Collections.nCopies(bytes.length - Long.BYTES - 1, true)));
     }
   }
 }

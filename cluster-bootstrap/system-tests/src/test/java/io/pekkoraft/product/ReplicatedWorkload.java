@@ -25,12 +25,19 @@ import java.util.function.Function;
  * a normal command repairs it. In another third, they add an ordered set that the serializer reads
  * back unordered, which must reach neither a snapshot nor a client. Members may report each cause
  * only in its runs, must clear the report after the repair, and never report diverging results.
+ *
+ * <p>Some commands are refused, half of them after a change in place. Only the other half may be
+ * reported as refused and not done.
  */
 final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";
   private static final String KEYED = "a typed command with a key";
   private static final String READ = "a typed read";
   private static final String UNWRITABLE = "no snapshot can be written";
+  private static final String REFUSED = "a typed command that is refused";
+  private static final String REFUSAL = "refused on purpose";
+  private static final long REFUSES = -1;
+  private static final long CHANGES_AND_REFUSES = -2;
   private static final int ATTEMPTS = 4;
 
   private final Run run;
@@ -58,6 +65,12 @@ final class ReplicatedWorkload implements Workload {
         Chain.of(State.EMPTY.hash),
         Long.class,
         (chain, command) -> {
+          if (command == CHANGES_AND_REFUSES) {
+            chain.slips().add(true);
+          }
+          if (command == REFUSES || command == CHANGES_AND_REFUSES) {
+            throw new IllegalArgumentException(REFUSAL);
+          }
           long hash = history.apply(history.state(chain.hash()), command, 1).hash;
           run.require(
               !chain.hasLostItsOrder(),
@@ -81,6 +94,7 @@ final class ReplicatedWorkload implements Workload {
     process.every(250, () -> ask(process));
     process.every(600, () -> askOnce(process, begin(), newCommand(), 1));
     process.every(250, () -> read(process));
+    process.every(3_000, () -> askInVain(process));
     if (process.node.kind != Node.Kind.CLIENT) {
       process.every(
           1_000, () -> process.then(process.replicated().member().status(), this::checkReports));
@@ -144,6 +158,21 @@ final class ReplicatedWorkload implements Workload {
             history.refuse(command, failure.outcome());
           }
         });
+  }
+
+  private void askInVain(AppProcess process) {
+    long command = run.chance(0.5) ? REFUSES : CHANGES_AND_REFUSES;
+    request(
+        process,
+        REFUSED,
+        ref -> ref.ask(command),
+        state -> run.require(false, Invariant.TRUE_ANSWERS, () -> REFUSED + " has led to " + state),
+        failure ->
+            run.require(
+                !String.valueOf(failure.getMessage()).contains(REFUSAL)
+                    || failure.mayBeDone() == (command == CHANGES_AND_REFUSES),
+                Invariant.TRUE_ANSWERS,
+                () -> "typed command " + command + " has ended with " + failure));
   }
 
   /**

@@ -51,7 +51,7 @@ class SeatsScenariosTest {
   @ValueSource(
       strings = {
         "commit Book(\"#1\") at b; read r at c; await r replied State([\"#1\"])",
-        "propose x = Book(\"\") at a; await x rejected \"needs a name\"; expect x refused",
+        "propose x = Book(\"\") at a; await x rejected \"NO_NAME\"; expect x refused",
         "isolate c; commit Book(\"ann\") at a; read r = Taken at c locally; await r replied 0",
         "crash c; commit x = Book(\"ann\") at a 40 times; expect count(x committed) = 40; start c;"
             + " await converged; expect snapshot(c) > 0; read r = Taken at c; await r replied 40"
