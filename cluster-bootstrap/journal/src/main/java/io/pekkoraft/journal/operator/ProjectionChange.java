@@ -1,5 +1,7 @@
 package io.pekkoraft.journal.operator;
 
+import java.util.concurrent.CompletableFuture;
+import io.pekkoraft.journal.protocol.PausedOffset;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pekkoraft.api.ReadConsistency;
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>The node that runs the projection stops it for the change, so that the change takes effect at
  * once and no envelope is repeated. If no node runs it, the local node makes the change. A pause is
  * sent to every node that runs the projection, and succeeds only when all members of the journal
- * and all nodes of the Cluster confirm that the projection's handler is not running there.
+ * and all nodes of the Cluster confirm that the projection's handler is not running there. An
+ * instance on any other node checks the stored offset by itself, and the pause waits that out.
  */
 final class ProjectionChange {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionChange.class);
@@ -122,8 +125,11 @@ final class ProjectionChange {
     Set<String> nodes = new TreeSet<>(hosts);
     survey.reports().forEach(report -> nodes.add(report.text("address")));
     FieldTree wait = request.with("waits", true);
+    CompletionStage<Done> noticed =
+        Deadlines.complete(scope.system(), new CompletableFuture<>(), PausedOffset.NOTICED_WITHIN, Done::done);
     return scope
         .each(nodes, nodes.size(), node -> scope.endpoint().ask(node, wait, scope.limit().left()))
+        .thenCompose(all -> noticed)
         .thenCompose(all -> survey.missingClusterNodes())
         .thenApply(missing -> requireAllAnswered(survey, missing));
   }

@@ -1,5 +1,8 @@
 package io.pekkoraft.journal.projection;
 
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.journal.plugin.PausedOffsetSerializer;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.client.JournalClient;
@@ -33,6 +36,10 @@ public final class OffsetRecord<O> {
   private final JournalClient client;
   private final Optional<SourceEpoch> sourceEpoch;
   private volatile long revision;
+
+  /** The newest revision that this record has loaded, or has begun to write. */
+  private volatile long ownRevision;
+
   private volatile long epoch;
   private volatile boolean isPaused;
 
@@ -62,6 +69,7 @@ public final class OffsetRecord<O> {
         .thenCompose(
             stored -> {
               revision = stored.revision();
+              ownRevision = revision;
               isPaused = stored.value().orElse(null) instanceof PausedOffset;
               return offsetIn(stored.value());
             });
@@ -95,8 +103,32 @@ public final class OffsetRecord<O> {
         : put(offset);
   }
 
+  /**
+   * Fails if another writer has changed the state since it was loaded. Unlike the other methods, it
+   * may be called during a {@link #save}.
+   */
+  CompletionStage<Void> requireUnchanged() {
+    return client
+        .getState(persistenceId)
+        .thenAccept(
+            stored -> {
+              if (stored.filter(this::isOfAnotherWriter).isPresent()) {
+                throw new IllegalStateException(
+                    "an operator or another instance has changed the stored offset");
+              }
+            });
+  }
+
+  /** A pause may have taken the very revision that a save is trying to write. */
+  private boolean isOfAnotherWriter(EntityState stored) {
+    SerializedValue value = stored.value();
+    return stored.revision() > ownRevision
+        || (value != null && value.serializerId() == PausedOffsetSerializer.IDENTIFIER);
+  }
+
   private CompletionStage<Done> put(Object offset) {
     long next = revision + 1;
+    ownRevision = next;
     return sourceEpoch
         .map(SourceEpoch::requireSame)
         .orElse(NOTHING_TO_DO)

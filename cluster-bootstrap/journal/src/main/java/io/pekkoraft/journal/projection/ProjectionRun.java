@@ -1,5 +1,7 @@
 package io.pekkoraft.journal.projection;
 
+import io.pekkoraft.journal.protocol.PausedOffset;
+import io.pekkoraft.time.TimeAndChance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pekkoraft.callback.UserCode;
@@ -50,6 +52,10 @@ final class ProjectionRun<O, E> {
   private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
   private volatile CompletionStage<?> processing = completedFuture(Done.getInstance());
   private volatile boolean hasSaved;
+  private final TimeAndChance time;
+
+  /** The send time of the latest read that has found the stored offset to be this run's. */
+  private volatile long checkedNanos;
 
   ProjectionRun(
       ActorSystem<?> system,
@@ -65,6 +71,8 @@ final class ProjectionRun<O, E> {
     this.saving = saving;
     this.progress = progress;
     this.record = new OffsetRecord<>(system, plan);
+    this.time = TimeAndChance.of(system);
+    this.checkedNanos = time.monotonicNanos(); // the load is still to come
   }
 
   /**
@@ -156,8 +164,23 @@ final class ProjectionRun<O, E> {
             .build());
   }
 
+  /**
+   * Passes the envelope to the handler, if a recent read shows that the projection is not paused.
+   * So an instance that no pause can reach, because it is frozen or cut off, stops by itself.
+   */
   private CompletionStage<O> process(E envelope) {
-    CompletionStage<Done> processed = call(() -> handler.process(envelope));
+    long nowNanos = time.monotonicNanos();
+    CompletionStage<Done> processed =
+        nowNanos - checkedNanos < PausedOffset.NOTICED_WITHIN.toNanos()
+            ? call(() -> handler.process(envelope))
+            : record
+                .requireUnchanged()
+                .thenComposeAsync(
+                    unchanged -> {
+                      checkedNanos = nowNanos;
+                      return call(() -> handler.process(envelope));
+                    },
+                    executor);
     processing = processed;
     return processed.thenApplyAsync(done -> provider.extractOffset(envelope), executor);
   }

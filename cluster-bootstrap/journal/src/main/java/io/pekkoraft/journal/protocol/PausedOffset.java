@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.protocol;
 
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param offset the offset to resume from, or null if the projection begins with its first envelope
  */
 public record PausedOffset(@Nullable SerializedValue offset) {
+  /** How long after a check of its stored offset an instance may begin to handle envelopes. */
+  public static final Duration NOTICED_WITHIN = Duration.ofMillis(500);
+
   public byte[] encode() {
     FieldOutput out = new FieldOutput(64).putByte(JournalLimits.VERSION);
     SerializedValue.writeOptional(offset, out);

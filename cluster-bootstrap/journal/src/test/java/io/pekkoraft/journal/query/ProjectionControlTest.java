@@ -259,6 +259,26 @@ class ProjectionControlTest {
     assertThat(status().isPaused()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_instance_that_has_missed_a_pause_begins_no_further_event(boolean isResumed) {
+    store("1");
+    spawn();
+    reset(Offset.sequence(0));
+    store("slow", "2", "3");
+    cluster.elapse(Duration.ofSeconds(3));
+    cluster.isolate("b");
+    assertThat(world.failureOf(beginPause())).hasMessageContaining("no node that answers");
+    if (isResumed) {
+      resume();
+    }
+    cluster.heal();
+    cluster.elapse(Duration.ofSeconds(5));
+    finishSlowEvent();
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(handled).endsWith("slow");
+  }
+
   @Test
   void a_pause_fails_while_a_member_does_not_answer_although_another_node_runs_the_projection() {
     try (ApplicationCluster three =

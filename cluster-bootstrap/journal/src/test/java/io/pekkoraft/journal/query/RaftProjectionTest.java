@@ -265,7 +265,7 @@ class RaftProjectionTest {
     world.store("shared", "shared", "2");
     cluster.elapse(Duration.ofSeconds(1));
     stop("a", running);
-    assertThat(handler).hasToString("( 1 2 ) ( 1 2 )");
+    assertThat(handler).hasToString("( 1 ) ( 1 2 )");
   }
 
   @Test
