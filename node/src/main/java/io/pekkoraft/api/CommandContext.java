@@ -1,9 +1,9 @@
 package io.pekkoraft.api;
 
-import org.apache.pekko.annotation.InternalApi;
 import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Gives a state machine information about the current log entry, and lets it start timers and

@@ -1,11 +1,11 @@
 package io.pekkoraft.api;
 
-import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.Refusal;
+import java.util.Optional;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Signals that a request got no reply. {@link #mayBeDone} tells whether it is safe to send the

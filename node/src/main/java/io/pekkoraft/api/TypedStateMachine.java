@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A member stops applying at a command that it cannot decode, such as one with a class or an
  * enum constant that it does not know. It goes on when it is restarted with a codec that reads the
- * command, or when the command is {@linkplain RaftGroup#skip skipped}. So upgrade all members before
- * a client sends a new kind of command. Only a command that was committed before all members ran
- * release 0.7.0 is passed over instead, and its outcome is {@code Indeterminate}.
+ * command, or when the command is {@linkplain RaftGroup#skip skipped}. So upgrade all members
+ * before a client sends a new kind of command. Only a command that was committed before all members
+ * ran release 0.7.0 is passed over instead, and its outcome is {@code Indeterminate}.
  *
  * <p>If an answer cannot be encoded, the command still takes effect, and its client is told so.
  */

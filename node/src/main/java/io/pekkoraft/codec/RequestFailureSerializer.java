@@ -1,21 +1,22 @@
 package io.pekkoraft.codec;
 
-import org.jspecify.annotations.Nullable;
-import org.apache.pekko.serialization.Serialization;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.api.Codec;
 import com.esotericsoftware.kryo.kryo5.Kryo;
 import com.esotericsoftware.kryo.kryo5.io.Input;
 import com.esotericsoftware.kryo.kryo5.io.Output;
+import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.SlotPool;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.serialization.Serialization;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes a {@link RaftRequestException}, so that the exception keeps its outcome and the reason of a refusal when it is
- * sent to another process in a {@code StatusReply}. The cause and the stack trace are not sent.
+ * Serializes a {@link RaftRequestException}, so that the exception keeps its outcome and the reason
+ * of a refusal when it is sent to another process in a {@code StatusReply}. The cause and the stack
+ * trace are not sent.
  */
 public final class RequestFailureSerializer extends FrameSerializer {
   private static final SlotPool<Kryo> KRYOS = new SlotPool<>(4, WireTypes::newKryo);
@@ -67,7 +68,8 @@ public final class RequestFailureSerializer extends FrameSerializer {
     String request = Fields.readReason(input);
     Kryo kryo = KRYOS.take();
     try {
-      return new RaftRequestException(request, WireTypes.read(kryo, input, Outcome.class), readRefusal(input));
+      return new RaftRequestException(
+          request, WireTypes.read(kryo, input, Outcome.class), readRefusal(input));
     } finally {
       KRYOS.give(kryo);
     }

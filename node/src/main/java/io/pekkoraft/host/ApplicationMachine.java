@@ -1,11 +1,11 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;

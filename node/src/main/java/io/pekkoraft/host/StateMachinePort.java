@@ -1,11 +1,11 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.SlowQueries;
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
@@ -115,8 +115,8 @@ final class StateMachinePort {
   }
 
   UnreadableCommands unreadableCommands() {
- return applier.unreadableCommands();
- }
+    return applier.unreadableCommands();
+  }
 
   KeyRoom keyRoom() {
     return applier.keyRoom();

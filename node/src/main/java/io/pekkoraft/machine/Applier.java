@@ -122,7 +122,9 @@ public final class Applier {
   /** Returns the rule for unreadable commands, as of the last report to the member. Thread-safe. */
   public UnreadableCommands unreadableCommands() {
     UnreadableCommands known = unreadable;
-    return known == UnreadableCommands.IRRELEVANT && machine.isTyped() ? UnreadableCommands.PASSED_OVER : known;
+    return known == UnreadableCommands.IRRELEVANT && machine.isTyped()
+        ? UnreadableCommands.PASSED_OVER
+        : known;
   }
 
   /** The newest version that the state machine knows. */

@@ -34,7 +34,8 @@ final class QueryAnswers {
    * @return the exception of a query that has changed the state, or null. No read is answered from
    *     such a state
    */
-  @Nullable ChangedByQueryException answer(List<ReadRequest> reads, long index, @Nullable String stopped) {
+  @Nullable ChangedByQueryException answer(
+      List<ReadRequest> reads, long index, @Nullable String stopped) {
     ChangedByQueryException changed = null;
     for (ReadRequest read : reads) {
       byte[] query = read.command();
@@ -46,7 +47,8 @@ final class QueryAnswers {
           read.complete(outcome(index, () -> machine.query(query)));
         } catch (ChangedByQueryException e) {
           changed = e;
-          read.complete(new ReadOutcome.Refused(new Outcome.Rejected(String.valueOf(e.getMessage()))));
+          read.complete(
+              new ReadOutcome.Refused(new Outcome.Rejected(String.valueOf(e.getMessage()))));
         }
       }
     }

@@ -6,8 +6,8 @@ package io.pekkoraft.machine;
  *
  * <p>Release 0.6.0 passes over such a command. Its logs must replay as they did, and its members
  * must agree with ours. So the rule changes at a log entry, {@link
- * io.pekkoraft.layout.SessionRequest.StopAtUnreadable}, which a leader writes as soon as all members
- * support it. A new group gets it before its first command.
+ * io.pekkoraft.layout.SessionRequest.StopAtUnreadable}, which a leader writes as soon as all
+ * members support it. A new group gets it before its first command.
  */
 public enum UnreadableCommands {
   /** The group has no such state machine, so its log needs no entry. */

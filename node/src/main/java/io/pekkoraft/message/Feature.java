@@ -55,8 +55,8 @@ public enum Feature {
   LOG_ENDS(9),
 
   /**
-   * The log entry {@link io.pekkoraft.layout.SessionRequest.StopAtUnreadable}, and the format of the
-   * snapshots that are taken after that entry.
+   * The log entry {@link io.pekkoraft.layout.SessionRequest.StopAtUnreadable}, and the format of
+   * the snapshots that are taken after that entry.
    */
   STOP_AT_UNREADABLE(10);
 

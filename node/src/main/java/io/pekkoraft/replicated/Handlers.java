@@ -68,7 +68,8 @@ public final class Handlers<S> {
 
   /**
    * Adds the handler of a query. Only the member that is asked runs it, between two commands. It
-   * must not change the state. A member that notices such a change rebuilds its state, and refuses the class of that query until it restarts. If the handler throws an exception, that read fails.
+   * must not change the state. A member that notices such a change rebuilds its state, and refuses
+   * the class of that query until it restarts. If the handler throws an exception, that read fails.
    *
    * @throws IllegalArgumentException if the class has a handler already
    */

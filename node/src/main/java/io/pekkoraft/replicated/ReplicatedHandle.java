@@ -1,6 +1,5 @@
 package io.pekkoraft.replicated;
 
-import org.jspecify.annotations.Nullable;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftRequestException;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Turns commands and queries into bytes, and outcomes into replies or exceptions. */
 final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
@@ -182,8 +182,8 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   }
 
   /**
-   * Names a request by its class. An anonymous class, such as a Scala enum case, has no simple name,
-   * so its full name is used.
+   * Names a request by its class. An anonymous class, such as a Scala enum case, has no simple
+   * name, so its full name is used.
    */
   private static String describe(Class<?> type, String name) {
     return (type.isAnonymousClass() ? type.getName() : type.getSimpleName()) + " to '" + name + "'";

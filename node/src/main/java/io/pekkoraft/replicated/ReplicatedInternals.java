@@ -57,8 +57,8 @@ public final class ReplicatedInternals {
   }
 
   /**
-   * Creates a state machine for tests. It watches every refusal and every query, whatever that costs. It also throws if the state after a
-   * command does not survive a serialization round trip.
+   * Creates a state machine for tests. It watches every refusal and every query, whatever that
+   * costs. It also throws if the state after a command does not survive a serialization round trip.
    */
   public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {
     return new ReplicatedMachine<>(definition, system).checkingRefusals().throwingAtFindings();

@@ -1,25 +1,24 @@
 package io.pekkoraft.replicated;
 
-import io.pekkoraft.time.TimeAndChance;
-import io.pekkoraft.replicated.StateWatch.Verdict;
-import io.pekkoraft.machine.LeavesArraysAlone;
-import io.pekkoraft.machine.ChangedByQueryException;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.Printable;
+import io.pekkoraft.machine.ChangedByQueryException;
 import io.pekkoraft.machine.CheckedState;
+import io.pekkoraft.machine.LeavesArraysAlone;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
+import io.pekkoraft.replicated.StateWatch.Verdict;
+import io.pekkoraft.time.TimeAndChance;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -38,8 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A deterministic failure ends only that command. A failure that may be specific to this process
  * is rethrown, so that this member stops applying instead of diverging. An unreadable command also
- * stops the member. The sender has checked
- * that it can deserialize the command, so the failure means that this member runs different code.
+ * stops the member. The sender has checked that it can deserialize the command, so the failure
+ * means that this member runs different code.
  */
 final class ReplicatedMachine<S>
     implements StateMachine, VaryingResults, SessionUsage, CheckedState, LeavesArraysAlone {
@@ -250,7 +249,8 @@ final class ReplicatedMachine<S>
       check();
       if (!roundTrip.finding().isEmpty()) {
         onFinding.accept(
-            "'%s', after %s: %s".formatted(name, command.getClass().getName(), roundTrip.finding()));
+            "'%s', after %s: %s"
+                .formatted(name, command.getClass().getName(), roundTrip.finding()));
       }
     }
   }
@@ -311,7 +311,9 @@ final class ReplicatedMachine<S>
       case UNCHANGED -> ReplyLayout.refusedByHandler(true, why, reason);
       case UNKNOWN ->
           ReplyLayout.refusedByHandler(
-              false, "the state is too large to verify at this rate that it is unchanged, and " + why, reason);
+              false,
+              "the state is too large to verify at this rate that it is unchanged, and " + why,
+              reason);
       case CHANGED -> {
         String mistake =
             ("the handler of %s changed the state in place and then gave up, so the command is"

@@ -1,11 +1,11 @@
 package io.pekkoraft.replicated;
 
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** The bytes of replies; see "Replicated state" in {@code docs/format.md}. */
 final class ReplyLayout {
@@ -36,8 +36,8 @@ final class ReplyLayout {
   }
 
   /**
-   * Encodes a handler's refusal. Members need not agree on {@code isUnchanged}, because each decides
-   * by itself when it has the time to look.
+   * Encodes a handler's refusal. Members need not agree on {@code isUnchanged}, because each
+   * decides by itself when it has the time to look.
    *
    * @param isUnchanged whether this member has seen that the handler left the state unchanged
    * @param reason the serialized reason, or no bytes
@@ -46,7 +46,11 @@ final class ReplyLayout {
     byte[] head = failure(isUnchanged ? REFUSED : NO_REPLY, why);
     return isUnchanged && reason.length == 0
         ? head
-        : ByteBuffer.allocate(head.length + 1 + reason.length).put(head).put(BY_HANDLER).put(reason).array();
+        : ByteBuffer.allocate(head.length + 1 + reason.length)
+            .put(head)
+            .put(BY_HANDLER)
+            .put(reason)
+            .array();
   }
 
   /** Encodes the result of a handler that failed, or whose reply cannot be serialized. */

@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.callback.UserCode;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -62,7 +63,8 @@ final class StateWatch {
   }
 
   private long digest(Object state, long beganNanos) {
-    long digest = ValueDigest.of(state);
+    // The application's own collections may throw, which must not stop the group.
+    long digest = UserCode.call(() -> ValueDigest.of(state), thrown -> ValueDigest.UNKNOWN);
     long nanos = monotonicNanos.getAsLong() - beganNanos;
     // Ignore a single slow digest: class loading or a process pause may have delayed it.
     long usualNanos = Math.min(tookNanos, nanos);

@@ -1,9 +1,9 @@
 package io.pekkoraft.replicated;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.pekkoraft.annotation.StableApi;
 import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a command handler: the new state and the reply to the caller, or a refusal.
@@ -31,7 +31,8 @@ public final class Update<S, R> {
   public static <S, R> Update<S, R> of(S state, R reply) {
     return new Update<>(
         Objects.requireNonNull(state, "the new state is null"),
-        Objects.requireNonNull(reply, "the reply is null; reply with Done.done() or an Optional"), null);
+        Objects.requireNonNull(reply, "the reply is null; reply with Done.done() or an Optional"),
+        null);
   }
 
   /**

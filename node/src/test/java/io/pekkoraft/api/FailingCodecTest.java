@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 final class FailingCodecTest {
   private static final Codec<String> TEXT = Codec.text();
 
-  /** A stub of an entry from release 0.6.0, which supports only what a typed state machine calls. */
+  /**
+   * A stub of an entry from release 0.6.0, which supports only what a typed state machine calls.
+   */
   private static final CommandContext CONTEXT =
       (CommandContext)
           Proxy.newProxyInstance(

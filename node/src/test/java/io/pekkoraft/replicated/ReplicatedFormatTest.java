@@ -81,7 +81,7 @@ class ReplicatedFormatTest {
     assertThat(ReplyLayout.text(unseen)).isEqualTo("no");
     assertThat(ReplyLayout.reason(unseen)).isEqualTo(hex(FIVE));
     assertThat(ReplyLayout.isNotDone(unseen)).isFalse();
-    assertThat(ReplyLayout.isRefused(unseen)).isTrue();
+    assertThat(ReplyLayout.notKept(unseen)).isEqualTo(ReplyLayout.notKept(hex("d1")));
     assertThat(ReplyLayout.refused("x".repeat(1025))).hasSize(1 + 1024);
   }
 

@@ -7,9 +7,10 @@ import java.util.AbstractList;
 import org.junit.jupiter.api.Test;
 
 final class StateWatchTest {
-  private static final long MILLIS = 1_000_000;
+  /** One millisecond. */
+  private static final long STEP_NANOS = 1_000_000;
 
-  private long nowNanos = Long.MAX_VALUE - 1000 * MILLIS;
+  private long nowNanos = Long.MAX_VALUE - 1000 * STEP_NANOS;
   private long spentNanos;
   private long digestNanos;
   private final StateWatch watch = new StateWatch(() -> nowNanos);
@@ -44,7 +45,7 @@ final class StateWatchTest {
   void every_request_to_a_small_state_is_watched_even_after_a_pause_of_the_process() {
     digestNanos = 200;
     assertThat(run(1000, 10_000)).isEqualTo(1000);
-    digestNanos = 30_000 * MILLIS;
+    digestNanos = 30_000 * STEP_NANOS;
     watch.before(state);
     digestNanos = 200;
     assertThat(run(1000, 10_000)).isEqualTo(1000);
@@ -52,16 +53,16 @@ final class StateWatchTest {
 
   @Test
   void digests_of_a_large_state_take_a_twentieth_of_the_time_and_a_light_load_is_watched_again() {
-    digestNanos = MILLIS;
-    assertThat(run(100_000, MILLIS)).isBetween(2000, 3000);
-    assertThat(spentNanos).isLessThan(5500 * MILLIS);
-    run(1, 1000 * MILLIS);
-    assertThat(run(100, 50 * MILLIS)).isEqualTo(100);
+    digestNanos = STEP_NANOS;
+    assertThat(run(100_000, STEP_NANOS)).isBetween(2000, 3000);
+    assertThat(spentNanos).isLessThan(5500 * STEP_NANOS);
+    run(1, 1000 * STEP_NANOS);
+    assertThat(run(100, 50 * STEP_NANOS)).isEqualTo(100);
   }
 
   @Test
   void digests_that_delay_a_request_noticeably_are_rare() {
-    digestNanos = 250 * MILLIS;
-    assertThat(run(1000, 1000 * MILLIS)).isBetween(2, 4);
+    digestNanos = 250 * STEP_NANOS;
+    assertThat(run(1000, 1000 * STEP_NANOS)).isBetween(2, 4);
   }
 }

@@ -1,6 +1,5 @@
 package io.pekkoraft.simulated;
 
-import java.util.Set;
 import static io.pekkoraft.simulated.ThreeMembers.GROUP;
 import static io.pekkoraft.simulated.ThreeMembers.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,14 +16,15 @@ import io.pekkoraft.replicated.Update;
 import io.pekkoraft.simulated.Ledger.Json;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
-import java.time.DayOfWeek;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -81,7 +81,8 @@ final class RefusalsTest {
         case "parseLong" -> Update.of(state, Long.parseLong("1,50"));
         case "valueOf" -> Update.of(state, (long) DayOfWeek.valueOf("monday").getValue());
         case "toMap" ->
-            Update.of(state, (long) Stream.of(1, 1).collect(Collectors.toMap(k -> k, k -> k)).size());
+            Update.of(
+                state, (long) Stream.of(1, 1).collect(Collectors.toMap(k -> k, k -> k)).size());
         default -> Update.of(state, count);
       };
     }
@@ -111,7 +112,9 @@ final class RefusalsTest {
   }
 
   private <T> T call(
-      ApplicationCluster cluster, String at, Function<ReplicatedRef<Counts>, CompletionStage<T>> call) {
+      ApplicationCluster cluster,
+      String at,
+      Function<ReplicatedRef<Counts>, CompletionStage<T>> call) {
     var stage = cluster.on(at, system -> call.apply(Objects.requireNonNull(refs.get(at))));
     return cluster.await("an answer", TIMEOUT.multipliedBy(2), stage);
   }
@@ -174,7 +177,8 @@ final class RefusalsTest {
     ApplicationCluster cluster = start(1);
     List<?> errors = cluster.expectError(RuntimeException.class);
     for (String end : List.of("throw", "parseLong", "valueOf", "toMap")) {
-      assertThat(failure(cluster, ref -> ref.ask(new Count(false, end))).refusal(Object.class)).isEmpty();
+      assertThat(failure(cluster, ref -> ref.ask(new Count(false, end))).refusal(Object.class))
+          .isEmpty();
     }
     assertThat(errors).hasSize(3).noneMatch(error -> error.toString().contains("not now"));
   }

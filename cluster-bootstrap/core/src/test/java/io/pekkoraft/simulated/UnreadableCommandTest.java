@@ -15,10 +15,10 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -82,7 +82,9 @@ final class UnreadableCommandTest {
   private static void assertAllRead(ThreeMembers group, String text) {
     group.cluster.elapse(SETTLING);
     for (String at : group.cluster.names()) {
-      var read = group.ask(at, member -> member.read(new byte[0], ReadConsistency.linearizable(), TIMEOUT));
+      var read =
+          group.ask(
+              at, member -> member.read(new byte[0], ReadConsistency.linearizable(), TIMEOUT));
       assertThat(((ReadOutcome.Answered) read).answer()).asString(UTF_8).isEqualTo(text);
     }
   }

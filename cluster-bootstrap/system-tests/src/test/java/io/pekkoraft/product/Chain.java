@@ -1,9 +1,8 @@
 package io.pekkoraft.product;
 
-import java.util.Collections;
-import java.util.List;
-import java.util.ArrayList;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -70,7 +69,11 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled, List<Boolean> slips)
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
       Chain written = of(ByteBuffer.wrap(bytes).getLong()).marked(bytes[Long.BYTES]);
-      return new Chain(written.hash(), new HashSet<>(written.marks()), false, new ArrayList<>(Collections.nCopies(bytes.length - Long.BYTES - 1, true)));
+      return new Chain(
+          written.hash(),
+          new HashSet<>(written.marks()),
+          false,
+          new ArrayList<>(Collections.nCopies(bytes.length - Long.BYTES - 1, true)));
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.pekkoraft.role.apply;
 
-import io.pekkoraft.machine.ChangedByQueryException;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ChangedBuild;
+import io.pekkoraft.machine.ChangedByQueryException;
 import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.machine.StateLostException;

@@ -1,11 +1,11 @@
 package io.pekkoraft.role.context;
 
-import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.KeyRoom;
@@ -256,9 +256,9 @@ public final class NodeContext {
   }
 
   /** See {@link NodePorts#unreadableCommands}. */
- public UnreadableCommands unreadableCommands() {
- return ports.unreadableCommands();
- }
+  public UnreadableCommands unreadableCommands() {
+    return ports.unreadableCommands();
+  }
 
   /** See {@link NodePorts#keyRoom}. */
   public KeyRoom keyRoom() {

@@ -1,6 +1,5 @@
 package io.pekkoraft.role.context;
 
-import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.KeptLog;
@@ -8,6 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
@@ -143,9 +143,9 @@ public interface NodePorts {
   long storedIndex();
 
   /** See {@link Applier#unreadableCommands}. */
- default UnreadableCommands unreadableCommands() {
- return UnreadableCommands.IRRELEVANT;
- }
+  default UnreadableCommands unreadableCommands() {
+    return UnreadableCommands.IRRELEVANT;
+  }
 
   /** See {@link Applier#keyRoom}. */
   KeyRoom keyRoom();

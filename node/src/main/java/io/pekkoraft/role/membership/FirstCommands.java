@@ -1,10 +1,10 @@
 package io.pekkoraft.role.membership;
 
-import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.InternalRequest;
 import io.pekkoraft.role.apply.Applying;
@@ -44,7 +44,8 @@ public final class FirstCommands {
     this.version = version;
     this.liveness = liveness;
     this.held = new HeldRequests(node.settings());
-    boolean mayRise = node.version() > 1 || node.unreadableCommands() == UnreadableCommands.PASSED_OVER;
+    boolean mayRise =
+        node.version() > 1 || node.unreadableCommands() == UnreadableCommands.PASSED_OVER;
     this.arePending = mayRise && isUnused(node.state().log());
   }
 

@@ -1,9 +1,9 @@
 package io.pekkoraft.role.membership;
 
-import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.InternalRequest;
@@ -91,7 +91,9 @@ public final class VersionUpgrade {
                 id ->
                     expectsSilent
                         ? !node.isKnownToLack(id, feature)
-                        : node.isUnderstoodBy(id, feature) && liveness.answers(id) && replication.version(id) != 0);
+                        : node.isUnderstoodBy(id, feature)
+                            && liveness.answers(id)
+                            && replication.version(id) != 0);
   }
 
   private boolean noneLacks(int version) {

@@ -1,16 +1,16 @@
 package io.pekkoraft.testkit.engine;
 
-import io.pekkoraft.machine.UnreadableCommands;
-import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
+import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.MachineAdapter;
 import io.pekkoraft.machine.SnapshotFileAccess;
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.machine.Witness;
@@ -95,8 +95,8 @@ final class SimulatedStateMachine {
   }
 
   UnreadableCommands unreadableCommands() {
- return applier.unreadableCommands();
- }
+    return applier.unreadableCommands();
+  }
 
   KeyRoom keyRoom() {
     return applier.keyRoom();
@@ -330,7 +330,8 @@ final class SimulatedStateMachine {
 
     @Override
     public boolean isTyped() {
-      return state instanceof ApplicationState application && application.machine() instanceof TypedStateMachine;
+      return state instanceof ApplicationState application
+          && application.machine() instanceof TypedStateMachine;
     }
 
     @Override

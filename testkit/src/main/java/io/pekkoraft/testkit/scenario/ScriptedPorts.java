@@ -1,11 +1,11 @@
 package io.pekkoraft.testkit.scenario;
 
-import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
@@ -203,9 +203,9 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
- public UnreadableCommands unreadableCommands() {
- return delegate.unreadableCommands();
- }
+  public UnreadableCommands unreadableCommands() {
+    return delegate.unreadableCommands();
+  }
 
   @Override
   public KeyRoom keyRoom() {

@@ -9,7 +9,9 @@ final class Stock extends Replicated<Integer> {
   /** The reply tells whether there were enough tickets. */
   record Take(int tickets) implements Command<Boolean>, CborSerializable {}
 
-  enum Refusal implements CborSerializable { NO_TICKETS }
+  enum Refusal implements CborSerializable {
+    NO_TICKETS
+  }
 
   Stock() {
     super("stock");

@@ -18,7 +18,9 @@ final class Seats extends Replicated<Seats.State> {
 
   record Taken() implements Query<Integer>, Json {}
 
-  enum Refusal implements Json { NO_NAME }
+  enum Refusal implements Json {
+    NO_NAME
+  }
 
   Seats() {
     super("seats");

@@ -22,7 +22,9 @@ public class Bank extends Replicated<Bank.Accounts> {
   record Receipt(boolean paid, long balance) implements CborSerializable {}
 
   // The reasons for which a command is refused.
-  enum Refusal implements CborSerializable { NOT_POSITIVE }
+  enum Refusal implements CborSerializable {
+    NOT_POSITIVE
+  }
 
   // The state.
   record Accounts(Map<String, Long> balances) implements CborSerializable {

@@ -58,11 +58,15 @@ final class BankCalls {
             .thenApply(balance -> "The balance is " + balance)
             .exceptionally(
                 thrown -> {
-                  var failure = (RaftRequestException) thrown.getCause();
-                  return failure
-                      .refusal(Bank.Refusal.class)
-                      .map(reason -> "The bank has refused: " + reason)
-                      .orElse(failure.mayBeDone() ? "It may have been paid." : "Try again.");
+                  if (thrown.getCause() instanceof RaftRequestException failure) {
+                    var reason = failure.refusal(Bank.Refusal.class);
+                    if (reason.isPresent()) {
+                      return "The bank has refused: " + reason.get();
+                    } else if (!failure.mayBeDone()) {
+                      return "Nothing has changed. " + failure.getMessage();
+                    }
+                  }
+                  return "The deposit may have been made.";
                 });
     // docs: end
     return report;

@@ -72,7 +72,7 @@ class BankCallsTest {
       assertThat(deposit(cluster, leader, 1)).isEqualTo("The balance is 201");
       assertThat(deposit(cluster, leader, -1)).isEqualTo("The bank has refused: NOT_POSITIVE");
       cluster.isolate(leader);
-      assertThat(deposit(cluster, leader, 1)).isEqualTo("It may have been paid.");
+      assertThat(deposit(cluster, leader, 1)).isEqualTo("The deposit may have been made.");
     }
   }
 

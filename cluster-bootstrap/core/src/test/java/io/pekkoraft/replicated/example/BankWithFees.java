@@ -22,7 +22,8 @@ final class BankWithFees extends Bank {
         // Version 2 charges a fee of 1 for a withdrawal, and has a new command.
         .fromVersion(2)
         .onCommand(
-            Withdraw.class, (state, c) -> withdraw(state, c.account(), c.amount() > 0 ? c.amount() + 1 : 0))
+            Withdraw.class,
+            (state, c) -> withdraw(state, c.account(), c.amount() > 0 ? c.amount() + 1 : 0))
         .onCommand(
             Close.class,
             (state, c) -> {

@@ -1,7 +1,5 @@
 package io.pekkoraft.journal.operator;
 
-import java.util.concurrent.CompletableFuture;
-import io.pekkoraft.journal.protocol.PausedOffset;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pekkoraft.api.ReadConsistency;
@@ -9,6 +7,7 @@ import io.pekkoraft.journal.admin.JournalAdminException;
 import io.pekkoraft.journal.group.EnvelopePosition;
 import io.pekkoraft.journal.group.ProjectionWatch;
 import io.pekkoraft.journal.group.RunningProjection;
+import io.pekkoraft.journal.protocol.PausedOffset;
 import io.pekkoraft.journal.protocol.ProjectionName;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.query.JournalInventory;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -126,7 +126,8 @@ final class ProjectionChange {
     survey.reports().forEach(report -> nodes.add(report.text("address")));
     FieldTree wait = request.with("waits", true);
     CompletionStage<Done> noticed =
-        Deadlines.complete(scope.system(), new CompletableFuture<>(), PausedOffset.NOTICED_WITHIN, Done::done);
+        Deadlines.complete(
+            scope.system(), new CompletableFuture<>(), PausedOffset.NOTICED_WITHIN, Done::done);
     return scope
         .each(nodes, nodes.size(), node -> scope.endpoint().ask(node, wait, scope.limit().left()))
         .thenCompose(all -> noticed)

@@ -1,16 +1,16 @@
 package io.pekkoraft.journal.projection;
 
-import io.pekkoraft.journal.protocol.EntityState;
-import io.pekkoraft.journal.protocol.SerializedValue;
-import io.pekkoraft.journal.plugin.PausedOffsetSerializer;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.plugin.PausedOffsetSerializer;
 import io.pekkoraft.journal.plugin.Payloads;
+import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.PausedOffset;
+import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

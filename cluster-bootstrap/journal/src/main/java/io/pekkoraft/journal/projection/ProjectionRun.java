@@ -1,7 +1,5 @@
 package io.pekkoraft.journal.projection;
 
-import io.pekkoraft.journal.protocol.PausedOffset;
-import io.pekkoraft.time.TimeAndChance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pekkoraft.callback.UserCode;
@@ -9,7 +7,9 @@ import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.group.ProjectionProgress;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
+import io.pekkoraft.journal.protocol.PausedOffset;
 import io.pekkoraft.log.Printable;
+import io.pekkoraft.time.TimeAndChance;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
