@@ -76,6 +76,15 @@ public record DowningTimes(
         Math.max(RESOLVER_ENDS_NANOS, stopAfterNanos - RESOLVER_MARGIN_NANOS));
   }
 
+  /**
+   * How long a paused node must have been cut off before it stops its work. The node notices a cut
+   * after an election timeout, so this time ends within the short wait. A process that wakes from a
+   * freeze has this time to open its connections again.
+   */
+  long cutOffNanos() {
+    return openNanos() / 4 * 3;
+  }
+
   /** How long actors may take to handle their stop messages. */
   long stoppingNanos() {
     return stopAfterNanos / 10;

@@ -33,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  * gets verdicts only from an unrelated epoch. Its process can then restart as a new node. {@link
  * Arbiter} has the rest of the safety argument.
  *
+ * <p>The arbiter takes refused connections for a crash, and a firewall can refuse them for a node
+ * that runs. That node sees only silence. So a paused node that is {@linkplain #onContact cut off}
+ * from the members stops its work within the short wait. A node that reaches a majority of them
+ * only pauses, because one of those relays its reports to any leader.
+ *
  * <p>A node also terminates if it could never learn of its expulsion. There are two such cases. In
  * the first, the node has stopped its work, and the Split Brain Resolver's rule puts it on the
  * losing side of a network partition. In the second, most of the nodes that can run the arbiter
@@ -139,6 +144,9 @@ public final class NodeAgent {
   private long losingNanos;
 
   private long tickedNanos;
+
+  /** When the node was first found to be cut off from the members; null while it is not. */
+  private @Nullable Long cutOffSinceNanos;
 
   /**
    * The clock that measures how long other nodes have been unreachable. It stops while this process
@@ -276,6 +284,23 @@ public final class NodeAgent {
     if (members.contains(member)) {
       quarantinedBy.add(member);
     }
+  }
+
+  /**
+   * Records whether this node reaches no majority of the coordination group's members. To be called
+   * before each {@link #tick}, and always with false if the arbiter trusts no refused connection.
+   */
+  public void onContact(boolean isCutOff, long nowNanos) {
+    if (!isCutOff) {
+      cutOffSinceNanos = null;
+    } else if (cutOffSinceNanos == null) {
+      cutOffSinceNanos = nowNanos;
+    }
+  }
+
+  /** Whether the node has been cut off from the members for so long that it may count as dead. */
+  public boolean mayCountAsDead(long nowNanos) {
+    return cutOffSinceNanos != null && nowNanos - cutOffSinceNanos >= times().cutOffNanos();
   }
 
   /**
@@ -533,6 +558,7 @@ public final class NodeAgent {
     long waitedNanos = isPatient ? lackedNanos : nowNanos - untilNanos;
     return Math.min(waitedNanos, nowNanos - grantedNanos) >= times().giveUpNanos()
         || (waitedNanos >= DowningTimes.PAUSE_IN_SHUTDOWN_NANOS && cluster.isShuttingDown())
+        || mayCountAsDead(nowNanos)
         || cluster.isFull();
   }
 

@@ -44,6 +44,9 @@ final class PeerChannel {
    */
   private volatile boolean refuses;
 
+  /** Whether the host of a silent peer has accepted the latest connection, and not closed it. */
+  private volatile boolean accepts;
+
   private @Nullable Attempt attempt;
   private long nextAttempt;
 
@@ -67,6 +70,11 @@ final class PeerChannel {
   /** Returns whether there is an active connection that is not silent. Thread-safe. */
   boolean answers() {
     return answers;
+  }
+
+  /** See {@link Transport#reaches}. Thread-safe. */
+  boolean reaches() {
+    return answers || accepts;
   }
 
   /** See {@link Transport#refuses}. Thread-safe. */
@@ -237,8 +245,10 @@ final class PeerChannel {
     if (begun != null && now - begun.since > begun.timeoutTicks()) {
       slowHandshakes =
           Math.min(slowHandshakes + (begun.isAccepted ? 1 : 0), TcpSettings.MOST_DOUBLINGS);
-      begun.end("no answer in time");
+      accepts &= begun.isAccepted;
+      begun.giveUp("no answer in time");
     }
+    accepts &= !answers;
     MonitoredConnection monitored = current;
     if (monitored != null) {
       monitored.ask(now);
@@ -275,6 +285,7 @@ final class PeerChannel {
     @Override
     public void answered() {
       isAccepted = true;
+      accepts |= attempt == this;
     }
 
     @Override
@@ -317,6 +328,7 @@ final class PeerChannel {
         end(Frames.supportedVersions() + ", there " + welcome.version());
       } else if (connection != null) {
         attempt = null;
+        accepts = false;
         slowHandshakes = 0;
         connection.useVersion(welcome.version());
         // Keep a connection that the peer opened meanwhile, because the peer may be using it.
@@ -338,6 +350,11 @@ final class PeerChannel {
     }
 
     private void end(String reason) {
+      accepts &= attempt != this;
+      giveUp(reason);
+    }
+
+    private void giveUp(String reason) {
       if (attempt == this) {
         attempt = null;
         LOG.debug("{} at {}:{} for {}: {}", process, place.host(), place.port(), traffic, reason);

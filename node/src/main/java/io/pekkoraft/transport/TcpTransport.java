@@ -182,6 +182,12 @@ public final class TcpTransport {
     return known != null && known.urgent.answers();
   }
 
+  /** See {@link Transport#reaches}. Thread-safe. */
+  boolean reaches(String process) {
+    Neighbour known = neighbours.get(process);
+    return known != null && known.urgent.reaches();
+  }
+
   /** See {@link Transport#refuses}. Thread-safe. */
   boolean refuses(String process) {
     Neighbour known = neighbours.get(process);

@@ -113,6 +113,12 @@ public interface Transport {
   boolean answers(String process);
 
   /**
+   * Returns whether the process {@link #answers}, or is silent while its host accepts connections
+   * for it, as for a frozen process. In both cases the network between the two is intact.
+   */
+  boolean reaches(String process);
+
+  /**
    * Returns the boot id of the process at this Artery address, or 0 if {@link #answers} is false
    * for that process.
    */

@@ -381,6 +381,12 @@ final class TransportExtension implements Transport, Extension {
   }
 
   @Override
+  public boolean reaches(String process) {
+    TcpTransport present = tcp();
+    return present != null && present.reaches(process);
+  }
+
+  @Override
   public long bootId(String process) {
     TcpTransport present = tcp();
     return present == null ? 0 : present.bootId(process);

@@ -121,7 +121,12 @@ public final class Wires implements Connections {
     near.other = far;
     there.open.add(far);
     there.owner.run(() -> far.listener = takes.apply(far));
-    owner.outside(DELAY_NANOS, () -> near.hear(Connection.Listener::opened));
+    owner.outside(
+        DELAY_NANOS,
+        () -> {
+          near.hear(Connection.Listener::answered); // also if the other process is frozen
+          near.hear(Connection.Listener::opened);
+        });
   }
 
   /** Closes all connections, as the operating system does when a process ends. */

@@ -1,5 +1,6 @@
 package io.pekkoraft.downing.actor;
 
+import io.pekkoraft.client.MemberContact;
 import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
@@ -58,6 +59,10 @@ final class AgentActor extends AbstractBehavior<Object> {
   private final DowningSettings settings;
   private final ClusterMembership cluster;
   private final MemberLookup members;
+
+  /** Null if a refused connection is no evidence of a crash. */
+  private final @Nullable MemberContact contact;
+
   private final TimeAndChance clock;
   private final DowningSender sender;
   private final Gate gate;
@@ -82,6 +87,7 @@ final class AgentActor extends AbstractBehavior<Object> {
     this.settings = settings;
     this.cluster = cluster;
     this.members = members;
+    contact = settings.trustsRefusals() ? new MemberContact(context.getSystem(), members) : null;
     clock = TimeAndChance.of(context.getSystem());
     sender = new DowningSender(context.getSystem());
     gate = Gate.of(context.getSystem());
@@ -124,6 +130,9 @@ final class AgentActor extends AbstractBehavior<Object> {
             PostStop.class,
             stopped -> {
               members.close();
+              if (contact != null) {
+                contact.close();
+              }
               return this;
             })
         .build();
@@ -214,6 +223,7 @@ final class AgentActor extends AbstractBehavior<Object> {
   }
 
   private void update(long now) {
+    agent.onContact(contact != null && contact.isCutOff(), now);
     agent.tick(now);
     gate.update(agent.state(), now);
     status.update(agent.state(), reason(now), now);
@@ -243,6 +253,7 @@ final class AgentActor extends AbstractBehavior<Object> {
     return "no leader of the group '"
         + settings.group()
         + "' has answered it in time"
+        + (agent.mayCountAsDead(now) ? ", and it reaches no majority of the members" : "")
         + (gate.isFull() ? ", and the waiting messages could fill its heap" : "");
   }
 }

@@ -276,7 +276,7 @@ final class Gate implements Extension {
    * singletons.
    */
   synchronized void stopWork(long withinNanos) {
-    stop.begin(held, actors, TimeAndChance.of(system).monotonicNanos() + withinNanos);
+    stop.begin(held, actors, TimeAndChance.of(system).monotonicNanos(), withinNanos);
     held.clear();
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.downing.actor;
 
+import io.pekkoraft.mailbox.Descendants;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,9 @@ final class OrderlyStop {
   private static final String HAND_OFF =
       "org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff";
 
+  /** How long children may outlive a parent that is busy, and has not got to its stop message. */
+  private static final long CHILDREN_NANOS = 100_000_000;
+
   private final ActorSystem<?> system;
   private final LeasePaths names;
   private final Set<ActorRef> remaining = ConcurrentHashMap.newKeySet();
@@ -46,6 +50,8 @@ final class OrderlyStop {
   private final Set<String> singletons = new HashSet<>();
 
   private long deadlineNanos;
+  private long begunNanos;
+  private boolean hasStoppedChildren;
   private boolean handsOff = true;
 
   OrderlyStop(ActorSystem<?> system, LeasePaths names) {
@@ -57,9 +63,11 @@ final class OrderlyStop {
    * @param leases the lease-loss callbacks by lease name
    * @param actors a live view of the actors that have a {@link GatedMailbox} and have not stopped
    */
-  void begin(Map<String, Runnable> leases, Set<ActorRef> actors, long deadlineNanos) {
+  void begin(Map<String, Runnable> leases, Set<ActorRef> actors, long nowNanos, long withinNanos) {
     if (!isUnderWay()) {
-      this.deadlineNanos = deadlineNanos;
+      begunNanos = nowNanos;
+      deadlineNanos = nowNanos + withinNanos;
+      hasStoppedChildren = false;
     }
     Map<String, Runnable> toldAtOnce = new HashMap<>(leases);
     Map<ActorRef, List<ActorRef>> byParent =
@@ -105,6 +113,11 @@ final class OrderlyStop {
   }
 
   void tick(long nowNanos) {
+    if (isUnderWay() && !hasStoppedChildren && nowNanos - begunNanos >= CHILDREN_NANOS) {
+      hasStoppedChildren = true;
+      List<ActorRef> busy = List.copyOf(remaining);
+      system.executionContext().execute(() -> busy.forEach(Descendants::stop));
+    }
     if (isUnderWay() && nowNanos - deadlineNanos < 0) {
       return;
     }

@@ -278,6 +278,33 @@ class GateTest {
   }
 
   @Test
+  void the_child_of_a_busy_entity_stops_without_waiting_for_it() {
+    var children = kit.<org.apache.pekko.actor.typed.ActorRef<Object>>createTestProbe();
+    CountDownLatch mayReturn = new CountDownLatch(1);
+    Props busy =
+        Adapter.props(
+            () ->
+                Behaviors.receive(
+                    (context, any) -> {
+                      children.ref().tell(context.spawnAnonymous(Behaviors.ignore()));
+                      mayReturn.await();
+                      return Behaviors.same();
+                    }));
+    open = true;
+    child(shard(), "entity", busy.withMailbox(MAILBOX)).tell("work", ActorRef.noSender());
+    var child = children.receiveMessage(Duration.ofSeconds(20));
+
+    gate.stopWork(Duration.ofHours(1).toNanos());
+    gate.update(State.STOPPED, System.nanoTime() + Duration.ofMillis(100).toNanos());
+
+    try {
+      children.expectTerminated(child, Duration.ofSeconds(20));
+    } finally {
+      mayReturn.countDown();
+    }
+  }
+
+  @Test
   void an_exiting_node_grants_only_singleton_leases_that_were_already_requested() {
     LeasePaths names = new LeasePaths(kit.system());
     var manager = kit.spawn(Behaviors.empty());

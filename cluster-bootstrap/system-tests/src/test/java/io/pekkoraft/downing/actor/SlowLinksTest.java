@@ -42,6 +42,7 @@ class SlowLinksTest {
               """)
           .start();
   private final List<Expulsion> expulsions = new ArrayList<>();
+  private String[] cutOff = {};
 
   @BeforeEach
   void startNodes() {
@@ -52,7 +53,8 @@ class SlowLinksTest {
   @AfterEach
   void assertNoNodeHasStopped() {
     try {
-      assertThat(cluster.names()).allSatisfy(name -> assertThat(status(name).stops()).isZero());
+      assertThat(cluster.others(cutOff))
+          .allSatisfy(name -> assertThat(status(name).stops()).isZero());
       assertThat(expulsions).isEmpty();
     } finally {
       cluster.close();
@@ -180,6 +182,8 @@ class SlowLinksTest {
     assertThat(group().term()).isEqualTo(term);
     assertThat(leader()).isEqualTo(leader);
 
+    assertThat(status(leader).stops()).isZero();
+    cutOff = new String[] {leader};
     cluster.isolate(leader);
     cluster.elapse(Duration.ofSeconds(6));
     assertThat(group(leader).role()).isNotEqualTo(RaftStatus.Role.LEADER);

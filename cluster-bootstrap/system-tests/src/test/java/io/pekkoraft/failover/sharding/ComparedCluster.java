@@ -218,6 +218,13 @@ final class ComparedCluster implements AutoCloseable {
     pass(10); // long enough for Pekko's failure detector to notice the cut
   }
 
+  /** Cuts the node off by a firewall, which makes it look like a crashed process. */
+  void reset(String node) throws IOException {
+    faulted.add(node);
+    network.reset(node);
+    pass(10);
+  }
+
   void heal() throws IOException {
     network.heal();
   }

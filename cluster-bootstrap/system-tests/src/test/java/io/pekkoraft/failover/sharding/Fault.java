@@ -36,6 +36,9 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
      */
     OPEN_WRITES("(1)", ComparedCluster.SHARDS + 1),
 
+    /** A node that is cut off stops its work, because resets could make it count as dead. */
+    EARLY_STOP("(2)", Long.MAX_VALUE),
+
     /**
      * pekko-raft removes a silent node from the Cluster after 45 s, and the resolver after 25 s.
      */
@@ -66,6 +69,12 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
     return except(Loss.WAIT_ELSEWHERE, Difference.NO_LEADER);
   }
 
+  private Fault stopsEarly() {
+    return except(Loss.ENTITIES, Difference.EARLY_STOP)
+        .except(Loss.MESSAGES, Difference.EARLY_STOP)
+        .except(Loss.STOP_MESSAGES, Difference.EARLY_STOP);
+  }
+
   /**
    * Allows more lost messages for a fault that leaves a node silent. Sharding keeps sending
    * messages to that node until the Cluster removes it, and only then buffers them.
@@ -91,20 +100,25 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
         new Fault("A follower crashes", c -> c.crash(c.follower())),
         new Fault("The leader crashes", c -> c.crash(c.leader())),
         new Fault(
-            "A follower is isolated for 10 s",
-            c -> cutBriefly(c, Cut.ISOLATED, c.follower(), c.leader())),
+                "A follower is isolated for 10 s",
+                c -> cutBriefly(c, Cut.ISOLATED, c.follower(), c.leader()))
+            .stopsEarly(),
         new Fault(
-            "The leader is isolated for 10 s",
-            c -> cutBriefly(c, Cut.ISOLATED, c.leader(), c.follower())),
+                "The leader is isolated for 10 s",
+                c -> cutBriefly(c, Cut.ISOLATED, c.leader(), c.follower()))
+            .stopsEarly(),
         new Fault(
             "The leader's link to a follower is cut for 10 s",
             c -> cutBriefly(c, Cut.ONE_LINK, c.leader(), c.follower())),
         new Fault(
-            "All links are cut for 10 s", c -> cutBriefly(c, Cut.ALL, c.leader(), c.follower())),
+                "All links are cut for 10 s", c -> cutBriefly(c, Cut.ALL, c.leader(), c.follower()))
+            .stopsEarly(),
         new Fault("A follower stays isolated", c -> c.cut(Cut.ISOLATED, c.follower(), c.leader()))
             .silent(),
         new Fault("The leader stays isolated", c -> c.cut(Cut.ISOLATED, c.leader(), c.follower()))
             .silent(),
+        new Fault("The leader stays behind a firewall that sends resets", c -> c.reset(c.leader()))
+            .except(Loss.MESSAGES, Difference.EARLY_STOP),
         new Fault(
             "The leader's link to a follower stays cut",
             c -> c.cut(Cut.ONE_LINK, c.leader(), c.follower())),

@@ -53,6 +53,7 @@ public final class Namespaces implements AutoCloseable {
 
   private final List<String> ids;
   private final Map<String, Integer> hosts = new LinkedHashMap<>();
+  private final List<String> resetting = new ArrayList<>();
   private final Path hostsFile;
 
   /** These are variables and not settings, because a release refuses keys that it does not know. */
@@ -217,30 +218,37 @@ public final class Namespaces implements AutoCloseable {
    */
   public void lose(int percent) throws IOException {
     for (String id : ids) {
-      run(
-          List.of(
-              "ip",
-              "netns",
-              "exec",
-              name(id),
-              "iptables",
-              "-A",
-              "INPUT",
-              "-s",
-              NET + "0/24",
-              "-m",
-              "statistic",
-              "--mode",
-              "random",
-              "--probability",
-              "0.%02d".formatted(percent),
-              "-j",
-              "DROP"));
+      iptables(
+          id,
+          "-A INPUT -s %s0/24 -m statistic --mode random --probability 0.%02d -j DROP"
+              .formatted(NET, percent));
     }
   }
 
-  /** Removes all cuts. */
+  /**
+   * Lets a firewall on the node answer all packets of the other nodes with resets.
+   *
+   * @throws IOException if iptables is not available
+   */
+  public void reset(String id) throws IOException {
+    for (String other : ids) {
+      if (!other.equals(id)) {
+        iptables(id, "-A INPUT -p tcp -s " + host(other) + " -j REJECT --reject-with tcp-reset");
+      }
+    }
+    resetting.add(id);
+  }
+
+  private void iptables(String id, String arguments) throws IOException {
+    ip("netns exec " + name(id) + " iptables " + arguments);
+  }
+
+  /** Removes all cuts and resets. */
   public void heal() throws IOException {
+    for (String id : resetting) {
+      iptables(id, "-F INPUT");
+    }
+    resetting.clear();
     for (String id : ids) {
       ip("-n " + name(id) + " neigh flush dev eth0 nud permanent");
     }
