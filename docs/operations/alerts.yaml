@@ -185,8 +185,8 @@ groups:
         expr: pekko_raft_singletons_failed > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.cluster }}: an exception has stopped a singleton on {{ $labels.instance }}"
-          description: "`raft health` and that node's log name it. Restart the node: see docs/singleton.md"
+          summary: "{{ $labels.cluster }}: a singleton works nowhere, as seen on {{ $labels.instance }}"
+          description: "`raft health` names it, and says what to do: see docs/singleton.md"
       - alert: RaftProjectionLagging
         expr: pekko_raft_journal_projection_lag_seconds > 300
         for: 15m

@@ -467,6 +467,6 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, cluster: shop, instance: a }
             exp_annotations:
-              summary: "shop: an exception has stopped a singleton on a"
-              description: "`raft health` and that node's log name it. Restart the node: see docs/singleton.md"
+              summary: "shop: a singleton works nowhere, as seen on a"
+              description: "`raft health` names it, and says what to do: see docs/singleton.md"
       - { eval_time: 20m, alertname: RaftSingletonFailed }

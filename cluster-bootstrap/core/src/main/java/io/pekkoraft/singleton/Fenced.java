@@ -29,6 +29,9 @@ public final class Fenced {
    * it at each commit. When this method has returned, no fenced transaction with the same name and
    * a smaller token can commit. The call blocks, and creates the table if it is missing.
    *
+   * <p>If the database refuses the token that a {@link RaftSingleton} was given, the instance is
+   * stopped, and the next one gets a new token.
+   *
    * @param source usually a connection pool, which stays usable for other work
    * @param name the name of the singleton, of 1 to 255 characters
    * @throws StaleTokenException if the database has seen a greater token
@@ -36,7 +39,8 @@ public final class Fenced {
    */
   public static DataSource dataSource(DataSource source, String name, FencingToken token)
       throws SQLException {
-    FencedDataSource fenced = new FencedDataSource(source, name, token, refusal -> {});
+    FencedDataSource fenced =
+        new FencedDataSource(source, name, token, refusal -> TokenWatch.report(token));
     fenced.claim();
     return fenced;
   }

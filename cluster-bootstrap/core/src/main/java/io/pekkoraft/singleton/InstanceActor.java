@@ -37,6 +37,7 @@ final class InstanceActor {
   static <M> InstanceQueue start(
       ActorContext<Object> tenure,
       RaftSingletonActor<M> singleton,
+      Behavior<Object> behavior,
       long token,
       BooleanSupplier mayAct,
       Tenure.Local local) {
@@ -46,7 +47,7 @@ final class InstanceActor {
     Props props =
         deployed(
             PropsAdapter.apply(
-                () -> awaitingStart(singleton, token, tenure.getSelf()),
+                () -> awaitingStart(behavior, stopMessage(singleton), tenure.getSelf()),
                 singleton.props(),
                 /* rethrowTypedFailure= */ true),
             parent,
@@ -57,13 +58,7 @@ final class InstanceActor {
     MailboxType pausable =
         (owner, ofOwner) ->
             new InstanceQueue(
-                system,
-                owner.get(),
-                chosen.create(owner, ofOwner),
-                parent.self(),
-                token,
-                mayAct,
-                local);
+                system, owner.get(), chosen.create(owner, ofOwner), token, mayAct, local);
     LocalActorRef actor =
         new LocalActorRef(system, props, dispatcher, pausable, parent.self(), path);
     if (!(actor.underlying().mailbox().messageQueue() instanceof InstanceQueue queue)) {
@@ -92,12 +87,9 @@ final class InstanceActor {
    * lease is valid, so the setup also waits for the lease.
    */
   private static Behavior<Object> awaitingStart(
-      RaftSingletonActor<?> singleton, long token, ActorRef<Object> tenure) {
-    Behavior<Object> own = singleton.behavior(token).unsafeCast();
+      Behavior<Object> own, Object stopMessage, ActorRef<Object> tenure) {
     Behavior<Object> behavior =
-        singleton.stopMessage().isPresent()
-            ? own
-            : Behaviors.intercept(() -> new StopSignalInterceptor(tenure), own);
+        Behaviors.intercept(() -> new StopSignalInterceptor(stopMessage, tenure), own);
     return Behaviors.receive(
         (context, start) -> Behavior.validateAsInitial(Behavior.start(behavior, context)));
   }

@@ -1,5 +1,6 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.mailbox.Descendants;
 import io.pekkoraft.mailbox.PausableQueue;
 import io.pekkoraft.mailbox.PauseBudget;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,7 +43,7 @@ final class InstanceQueue extends PausableQueue {
   }
 
   private final ExtendedActorSystem system;
-  private final ActorRef tenure;
+  private final ActorRef host;
   private final ActorRef proxy;
   private final long token;
   private final BooleanSupplier mayAct;
@@ -68,13 +69,12 @@ final class InstanceQueue extends PausableQueue {
       ExtendedActorSystem system,
       ActorRef owner,
       MessageQueue messages,
-      ActorRef tenure,
       long token,
       BooleanSupplier mayAct,
       Tenure.Local local) {
     super(owner, messages);
     this.system = system;
-    this.tenure = tenure;
+    host = Adapter.toClassic(local.host());
     this.token = token;
     this.mayAct = mayAct;
     proxy = Adapter.toClassic(local.proxy());
@@ -103,13 +103,18 @@ final class InstanceQueue extends PausableQueue {
   }
 
   /**
-   * Stops the instance after its current message, without waiting for a sender that is blocked on a
-   * full queue.
+   * Stops the instance and its descendants after their current messages, without waiting for a
+   * sender that is blocked on a full queue.
    */
   void abort() {
     isAborted = true;
     refuseOffers();
     ((InternalActorRef) owner).stop();
+    Descendants.stop(owner);
+  }
+
+  boolean isAborted() {
+    return isAborted;
   }
 
   /** Refuses all further messages from proxies. */
@@ -158,9 +163,9 @@ final class InstanceQueue extends PausableQueue {
       return true;
     }
     if (isWakeScheduled.compareAndSet(false, true)) {
-      tenure.tell(Tenure.Command.CHECK_LEASE, ActorRef.noSender());
-      // The parent actor wakes the instance when the lease is valid again. But the parent may be
-      // blocked while sending to a full mailbox, so a timer wakes the instance too.
+      host.tell(new SingletonHost.LeaseChanged(token), ActorRef.noSender());
+      // The lease can be valid again before the host has seen the pause, so a timer wakes the
+      // instance too.
       var unused =
           system
               .scheduler()

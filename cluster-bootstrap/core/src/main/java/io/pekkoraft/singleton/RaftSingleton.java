@@ -9,12 +9,14 @@ import io.pekkoraft.coordination.actor.Coordination;
 import io.pekkoraft.persistence.wal.DefaultJournalCheck;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -53,8 +55,11 @@ public final class RaftSingleton implements Extension {
    */
   private static final String INTERNAL_DISPATCHER = "pekko.actor.internal-dispatcher";
 
+  private static final Duration TIME_TO_START = Duration.ofSeconds(4);
+
   private final ActorSystem<?> system;
   private final Session session;
+  private final BooleanSupplier isCutOff;
   private final SingletonConfiguration configuration;
   private final Map<String, Started> started = new HashMap<>();
   private final Set<String> namesWithHost = new HashSet<>();
@@ -62,7 +67,11 @@ public final class RaftSingleton implements Extension {
   private record Started(
       RaftSingletonSettings settings, ActorRef<Object> proxy, SingletonCounters counters) {}
 
-  RaftSingleton(ActorSystem<?> system, Session session) {
+  /**
+   * @param isCutOff tests whether this process reaches no majority of the group's members
+   */
+  RaftSingleton(ActorSystem<?> system, Session session, BooleanSupplier isCutOff) {
+    this.isCutOff = isCutOff;
     this.system = system;
     this.session = session;
     configuration = SingletonConfiguration.of(system);
@@ -164,6 +173,10 @@ public final class RaftSingleton implements Extension {
     ActorRef<Object> proxy =
         SingletonProxy.start(system, name, bufferSize, counters, INTERNAL_DISPATCHER);
     session.watch(sessionName, location -> proxy.tell(new SingletonProxy.Located(location)));
+    // A move may take the time to stop. Without a leader, the group's health tells the cause.
+    Duration patience = Tenure.timeToStop(system).plus(TIME_TO_START);
+    FailedSingletons.of(system)
+        .watch(name, () -> counters.worksNowhere(patience) && session.reason().isEmpty());
     return new Started(settings, proxy, counters);
   }
 
@@ -178,7 +191,8 @@ public final class RaftSingleton implements Extension {
     ActorRef<SingletonHost.Command> host =
         UserGuardian.spawn(
             system,
-            SingletonHost.create(singleton, sessionName, session, proxy, counters),
+            SingletonHost.create(
+                singleton, session, isCutOff, proxy, counters, /* isPinned= */ followsPekko),
             "pekko-raft-singleton-host-" + name,
             dispatcher);
     Runnable offer =
@@ -214,7 +228,9 @@ public final class RaftSingleton implements Extension {
 
     @Override
     public RaftSingleton createExtension(ActorSystem<?> system) {
-      return new RaftSingleton(system, ApplicationSession.direct(PekkoRaft.get(system).session()));
+      ApplicationSession session = (ApplicationSession) PekkoRaft.get(system).session();
+      return new RaftSingleton(
+          system, ApplicationSession.direct(session), session.contactMembers()::isCutOff);
     }
   }
 }

@@ -27,6 +27,14 @@ public final class RaftSingletonActor<M> {
   private final Props props;
   private final Optional<RaftSingletonSettings> settings;
 
+  private record WithoutToken<M>(Behavior<M> behavior)
+      implements Function<FencingToken, Behavior<M>> {
+    @Override
+    public Behavior<M> apply(FencingToken token) {
+      return behavior;
+    }
+  }
+
   private RaftSingletonActor(
       Function<FencingToken, Behavior<M>> factory,
       String name,
@@ -49,7 +57,7 @@ public final class RaftSingletonActor<M> {
    * @throws IllegalArgumentException if the name is not valid
    */
   public static <M> RaftSingletonActor<M> of(Behavior<M> behavior, String name) {
-    return of(token -> behavior, name);
+    return of(new WithoutToken<>(behavior), name);
   }
 
   /**
@@ -81,8 +89,8 @@ public final class RaftSingletonActor<M> {
    *
    * @param newStopMessage the message that the instance gets when the singleton moves to another
    *     node, after all messages that were sent earlier. The instance must then stop, and the next
-   *     instance does not start until this one has stopped. There is no time limit for stopping,
-   *     unless the process is shutting down
+   *     instance does not start until this one has stopped. If it has not stopped after {@code
+   *     pekko.coordinated-shutdown.phases.cluster-exiting.timeout}, it is stopped by force
    */
   public RaftSingletonActor<M> withStopMessage(M newStopMessage) {
     return new RaftSingletonActor<>(factory, name, Optional.of(newStopMessage), props, settings);
@@ -114,16 +122,20 @@ public final class RaftSingletonActor<M> {
     return settings;
   }
 
+  boolean usesToken() {
+    return !(factory instanceof WithoutToken);
+  }
+
   /**
    * Returns a behavior that calls the application's factory when the instance starts. An {@link
    * Error} from the factory is wrapped, because Pekko treats some errors, such as a missing class,
    * as fatal for the process.
    */
-  Behavior<M> behavior(long token) {
+  Behavior<M> behavior(FencingToken token) {
     return Behaviors.setup(
         context ->
             UserCode.call(
-                () -> factory.apply(new FencingToken(token)),
+                () -> factory.apply(token),
                 thrown -> {
                   throw thrown instanceof RuntimeException unchecked
                       ? unchecked

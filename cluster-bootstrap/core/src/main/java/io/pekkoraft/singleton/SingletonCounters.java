@@ -1,5 +1,6 @@
 package io.pekkoraft.singleton;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +20,9 @@ final class SingletonCounters {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSingleton.class);
   private static final long QUIET_AFTER_WARNING_NANOS = 10_000_000_000L;
 
+  /** Two tokens that are given up within this time show that a new token does not help. */
+  private static final long GIVEN_UP_AGAIN_NANOS = 60_000_000_000L;
+
   private final String name;
   private final ActorSystem<?> system;
   private final LongSupplier nanoTime;
@@ -35,12 +39,19 @@ final class SingletonCounters {
   private volatile @Nullable IntSupplier kept;
 
   private volatile Optional<String> actingAt = Optional.empty();
+  private volatile long absentSinceNanos;
+  private volatile boolean hasStoppedItself;
+  private long gaveUpNanos;
+  private volatile long failingUntilNanos;
 
   SingletonCounters(String name, ActorSystem<?> system, LongSupplier nanoTime) {
     this.name = name;
     this.system = system;
     this.nanoTime = nanoTime;
     lastWarning = new AtomicLong(nanoTime.getAsLong() - QUIET_AFTER_WARNING_NANOS);
+    absentSinceNanos = nanoTime.getAsLong();
+    failingUntilNanos = absentSinceNanos;
+    gaveUpNanos = absentSinceNanos - GIVEN_UP_AGAIN_NANOS;
   }
 
   void markOffered() {
@@ -71,7 +82,35 @@ final class SingletonCounters {
   }
 
   void actsAt(@Nullable String path) {
+    absentSinceNanos = nanoTime.getAsLong();
     actingAt = Optional.ofNullable(path);
+    if (path != null) {
+      hasStoppedItself = false;
+    }
+  }
+
+  void stoppedItself() {
+    hasStoppedItself = true;
+  }
+
+  /** Records that a refused token was given up. Only the host calls this. */
+  void gaveUp() {
+    long now = nanoTime.getAsLong();
+    if (now - gaveUpNanos < GIVEN_UP_AGAIN_NANOS) {
+      failingUntilNanos = now + GIVEN_UP_AGAIN_NANOS;
+    }
+    gaveUpNanos = now;
+  }
+
+  /**
+   * Returns true if no instance has been known for the given time, or new tokens keep being given
+   * up. An instance that has stopped itself may have finished its job, so it counts only when
+   * messages wait for it.
+   */
+  boolean worksNowhere(Duration patience) {
+    long now = nanoTime.getAsLong();
+    boolean isAbsent = actingAt.isEmpty() && now - absentSinceNanos > patience.toNanos();
+    return (isAbsent && !(hasStoppedItself && isProxyEmpty())) || failingUntilNanos - now > 0;
   }
 
   void paused(IntSupplier waiting) {

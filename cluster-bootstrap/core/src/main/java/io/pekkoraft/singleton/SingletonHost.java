@@ -1,10 +1,14 @@
 package io.pekkoraft.singleton;
 
 import io.pekkoraft.cluster.FailedSingletons;
+import io.pekkoraft.coordination.actor.Coordination;
 import io.pekkoraft.coordination.actor.PinnableOffer;
 import io.pekkoraft.mailbox.PauseBudget;
 import io.pekkoraft.session.Session;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,6 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Cluster$;
 import org.apache.pekko.cluster.MemberStatus;
@@ -42,14 +47,30 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
 
   private record Lost(long token) implements Command {}
 
-  private record LeaseChanged(long token) implements Command {}
+  /** The lease may have expired or been renewed. */
+  record LeaseChanged(long token) implements Command {}
+
+  /** A resource has refused the token; see {@link TokenWatch}. */
+  record Refused(long token) implements Command {}
+
+  /** The instance is blocked in its stop, and the singleton is to move without waiting for it. */
+  record Abandoned(long token) implements Command {}
+
+  private record GiveUp(long token) implements Command {}
 
   private static final long NONE = 0;
+
+  /** The least time for which a token is kept, because the next one may be refused too. */
+  private static final Duration KEEP_REFUSED = Duration.ofSeconds(10);
 
   private final RaftSingletonActor<M> singleton;
   private final String sessionName;
   private final Session session;
   private final Tenure.Local local;
+  private final TimerScheduler<Command> timers;
+  private final BooleanSupplier isCutOff;
+  private final Callbacks callbacks;
+  private @Nullable InstancePause pause;
   private @Nullable ActorRef<Object> tenure;
 
   /**
@@ -62,42 +83,51 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   private boolean running;
   private boolean handingOver;
   private boolean isLost;
+  private long startedNanos;
+
+  /** True while the offer is withdrawn, because an abandoned instance has not stopped. */
+  private boolean isWithdrawn;
 
   /** A token that was assigned while the instance of an older, lost token is still stopping. */
   private long nextToken = NONE;
 
   private SingletonHost(
       ActorContext<Command> context,
+      TimerScheduler<Command> timers,
       RaftSingletonActor<M> singleton,
-      String sessionName,
       Session session,
-      Tenure.Local local) {
+      BooleanSupplier isCutOff,
+      Tenure.Local local,
+      boolean isPinned) {
     super(context);
+    this.timers = timers;
     this.singleton = singleton;
-    this.sessionName = sessionName;
+    this.sessionName = Coordination.SINGLETON_PREFIX + singleton.name();
     this.session = session;
+    this.isCutOff = isCutOff;
     this.local = local;
+    callbacks = new Callbacks(context.getSelf(), isPinned);
   }
 
+  /**
+   * @param isCutOff tests whether this process reaches no majority of the group's members
+   */
   static <M> Behavior<Command> create(
       RaftSingletonActor<M> singleton,
-      String sessionName,
       Session session,
+      BooleanSupplier isCutOff,
       ActorRef<Object> proxy,
-      SingletonCounters counters) {
+      SingletonCounters counters,
+      boolean isPinned) {
     return Behaviors.setup(
-        context ->
-            new SingletonHost<>(
-                context,
-                singleton,
-                sessionName,
-                session,
-                new Tenure.Local(
-                    context.getSelf(),
-                    proxy,
-                    PauseBudget.of(context.getSystem()),
-                    session::reason,
-                    counters)));
+        context -> {
+          PauseBudget budget = PauseBudget.of(context.getSystem());
+          Tenure.Local local = new Tenure.Local(context.getSelf(), proxy, budget, counters);
+          return Behaviors.withTimers(
+              timers ->
+                  new SingletonHost<>(
+                      context, timers, singleton, session, isCutOff, local, isPinned));
+        });
   }
 
   @Override
@@ -106,10 +136,12 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         .onMessage(Assigned.class, assigned -> onAssigned(assigned.token()))
         .onMessage(HandOver.class, handOver -> onHandOver(handOver.token()))
         .onMessage(Lost.class, lost -> onLost(lost.token()))
-        .onMessage(LeaseChanged.class, changed -> tell(changed.token(), Tenure.Command.CHECK_LEASE))
+        .onMessage(LeaseChanged.class, changed -> checkLease(changed.token()))
         .onMessage(Tenure.InstanceStopped.class, this::onInstanceStopped)
-        .onMessage(Tenure.GivenUp.class, givenUp -> onHandOver(givenUp.token()))
-        .onMessage(ShutdownEnds.class, ends -> tell(token, Tenure.Command.STOP_OVERDUE))
+        .onMessage(Refused.class, refused -> onRefused(refused.token()))
+        .onMessage(GiveUp.class, giveUp -> onGiveUp(giveUp.token()))
+        .onMessage(Abandoned.class, abandoned -> onAbandoned(abandoned.token()))
+        .onMessage(ShutdownEnds.class, ends -> tellTenure(Tenure.Command.STOP_OVERDUE))
         .onSignal(PostStop.class, stopped -> onEnd())
         .build();
   }
@@ -152,6 +184,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     running = true;
     handingOver = false;
     isLost = false;
+    startedNanos = now();
+    local.budget().reset();
     failures().remove(singleton.name());
     // Put the token into the singleton's status before the instance starts. The instance, or an
     // actor that it contacts, may read the status at once.
@@ -202,33 +236,108 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       handingOver = false;
       isLost = true;
       failures().remove(singleton.name());
-      tell(lost, Tenure.Command.LOST);
-      // Abort the instance directly too. The tenure may be blocked on the instance's full mailbox,
-      // and an instance that has lost its lease never empties that mailbox.
-      InstanceQueue current = queue;
-      if (current != null) {
-        current.abort();
-      }
+      abort("is lost");
     }
     return this;
   }
 
-  private Behavior<Command> tell(long to, Tenure.Command command) {
-    if (to == token && tenure != null) {
+  private void abort(String why) {
+    tellTenure(new Tenure.Abort(why));
+    // Abort the instance directly too. The tenure may be blocked on the instance's full mailbox,
+    // and an instance that has lost its lease never empties that mailbox.
+    InstanceQueue current = queue;
+    if (current != null) {
+      current.abort();
+    }
+  }
+
+  /** Pauses, resumes or gives up the instance. A timer repeats the check during a pause. */
+  private Behavior<Command> checkLease(long of) {
+    InstanceQueue current = queue;
+    if (of != token || !running || (current != null && current.isAborted())) {
+      return this;
+    }
+    if (session.holds(sessionName, token)) {
+      if (pause != null) {
+        pause.end();
+        pause = null;
+      }
+      return this;
+    }
+    if (pause == null && current != null) {
+      pause =
+          new InstancePause(
+              getContext().getSystem(), singleton.name(), token, current, local, isCutOff);
+    }
+    if (pause != null) {
+      pause.check().ifPresent(this::giveUp);
+    }
+    if (!timers.isTimerActive(new LeaseChanged(token))) {
+      timers.startSingleTimer(new LeaseChanged(token), Tenure.POLL_INTERVAL);
+    }
+    return this;
+  }
+
+  /** Stops the instance without its stop message, and then releases the token. */
+  private void giveUp(String why) {
+    String reason = session.reason();
+    abort(why + ", and will be assigned again" + (reason.isEmpty() ? "" : " (" + reason + ")"));
+    onHandOver(token);
+  }
+
+  private Behavior<Command> onRefused(long refused) {
+    if (refused == token && !timers.isTimerActive(new GiveUp(token))) {
+      long leftNanos = startedNanos + KEEP_REFUSED.toNanos() - now();
+      timers.startSingleTimer(new GiveUp(token), Duration.ofNanos(Math.max(0, leftNanos)));
+    }
+    return this;
+  }
+
+  private Behavior<Command> onGiveUp(long refused) {
+    if (refused == token && !handingOver && !isLost) {
+      local.counters().gaveUp();
+      giveUp("needs a new token, because a database has refused this one or it keeps failing");
+    }
+    return this;
+  }
+
+  /** No instance could start here beside the blocked one, so the offer is withdrawn meanwhile. */
+  private Behavior<Command> onAbandoned(long blocked) {
+    if (blocked == token && running) {
+      isWithdrawn = true;
+      session.withdraw(sessionName);
+      session.released(sessionName, blocked);
+    }
+    return this;
+  }
+
+  private Behavior<Command> tellTenure(Object command) {
+    if (tenure != null) {
       tenure.tell(command);
     }
     return this;
+  }
+
+  private long now() {
+    return TimeAndChance.of(getContext().getSystem()).monotonicNanos();
   }
 
   private Behavior<Command> onInstanceStopped(Tenure.InstanceStopped stopped) {
     long ended = stopped.token();
     if (ended == token && running) {
       running = false;
+      pause = null;
       local.counters().hosts(OptionalLong.empty());
+      if (isWithdrawn) {
+        isWithdrawn = false;
+        session.offer(sessionName, callbacks);
+      }
       if (handingOver) {
         session.released(sessionName, ended);
       } else if (stopped.byException() && !isLost) {
         failures().add(singleton.name());
+      } else if (!isLost) {
+        local.counters().stoppedItself();
       }
       if (nextToken != NONE) {
         long next = nextToken;

@@ -5,47 +5,55 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
-import org.apache.pekko.actor.typed.internal.PoisonPill;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Stops a singleton's instance when the {@link PoisonPill} signal arrives, unless the instance's
- * behavior handles that signal. The signal is sent to singletons that have no stop message. A
- * persistent behavior handles the signal in order to empty its stash before it stops. A behavior
- * with a catch-all signal handler also handles it, but never stops. After the signal, this class
- * reports each reply from Pekko Persistence to the instance's parent, the {@link Tenure}. The
+ * Tells the instance's parent, the {@link Tenure}, how the stop of a singleton's instance goes on.
+ * It reports the arrival of the stop message, and after that each reply from Pekko Persistence. The
  * parent can then tell a behavior that is emptying its stash from one that will never stop.
+ *
+ * <p>A singleton without a stop message gets Pekko's {@code PoisonPill} signal, which stops it
+ * unless its behavior handles that signal. A persistent behavior does so in order to empty its
+ * stash before it stops. A behavior with a catch-all signal handler also handles it, but never
+ * stops.
  */
 final class StopSignalInterceptor extends BehaviorInterceptor<Object, Object> {
+  private final Object stopMessage;
   private final ActorRef<Object> tenure;
-  private boolean isStopDeferred;
+  private boolean isStopping;
 
-  StopSignalInterceptor(ActorRef<Object> tenure) {
+  StopSignalInterceptor(Object stopMessage, ActorRef<Object> tenure) {
     super(Object.class);
+    this.stopMessage = stopMessage;
     this.tenure = tenure;
   }
 
   @Override
   public Behavior<Object> aroundSignal(
       TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
-    Behavior<Object> next = target.apply(context, signal);
-    if (signal instanceof PoisonPill) {
-      if (Behavior.isUnhandled(next)) {
-        return Behaviors.stopped();
-      }
-      isStopDeferred = true;
-      tenure.tell(Tenure.Command.STOP_DEFERRED);
+    if (!signal.equals(stopMessage)) {
+      return target.apply(context, signal);
     }
-    return next;
+    onStop();
+    Behavior<Object> next = target.apply(context, signal);
+    return Behavior.isUnhandled(next) ? Behaviors.stopped() : next;
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // The library sends this very object.
   public Behavior<Object> aroundReceive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-    if (isStopDeferred && isFromPersistence(message)) {
+    if (message == stopMessage) {
+      onStop();
+    } else if (isStopping && isFromPersistence(message)) {
       tenure.tell(Tenure.Command.PROGRESS);
     }
     return target.apply(context, message);
+  }
+
+  private void onStop() {
+    isStopping = true;
+    tenure.tell(Tenure.Command.STOP_ARRIVED);
   }
 
   /** Compares class names, because Pekko Persistence may not be on the class path. */

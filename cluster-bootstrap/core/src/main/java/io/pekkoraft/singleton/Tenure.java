@@ -1,13 +1,13 @@
 package io.pekkoraft.singleton;
 
-import io.pekkoraft.mailbox.PausableQueue;
 import io.pekkoraft.mailbox.PauseBudget;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
@@ -27,9 +27,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * {@link InstanceQueue}, or to this process's proxy once the queue is closed.
  *
  * <p>A stopping instance gets no more messages through a proxy. That includes replies that the
- * instance waits for, because a proxy cannot tell them from new work. If the singleton has no stop
- * message, a stopping instance that makes no progress is stopped by force. Otherwise the
- * singleton's move to another process would never finish.
+ * instance waits for, because a proxy cannot tell them from new work. An instance that does not
+ * stop in time is stopped by force, because its behavior may have ignored the stop message, or
+ * forgotten it in a restart. That time begins when the message arrives, so a move never cuts
+ * earlier work short.
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 
@@ -38,22 +39,17 @@ final class Tenure<M> extends AbstractBehavior<Object> {
    * meant for the instance.
    */
   enum Command {
-    /** The lease may have expired or been renewed. */
-    CHECK_LEASE,
     /** The singleton is to move to another process. */
     HAND_OVER,
-    /** This process has lost the singleton. */
-    LOST,
-    /**
-     * An instance without a stop message has handled the {@code PoisonPill} signal itself, and may
-     * stop later.
-     */
-    STOP_DEFERRED,
-    /** An instance that has deferred its stop got a reply from its journal or state store. */
+    /** The instance has begun to handle its stop message. */
+    STOP_ARRIVED,
+    /** A stopping instance got a reply from its journal or state store. */
     PROGRESS,
     CHECK_PROGRESS,
     /** The instance has not stopped in time. */
     STOP_OVERDUE,
+    /** The instance is still in a handler, long after its stop was overdue. */
+    STOP_BLOCKED,
     STILL_STOPPING,
     /** The time for forwarding late messages has ended. */
     LINGER_ENDED
@@ -67,10 +63,11 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   record InstanceStopped(long token, boolean byException) implements SingletonHost.Command {}
 
   /**
-   * Tells the host that this tenure gives up the singleton. The host releases the token once the
-   * instance has stopped.
+   * Tells the tenure that the host stops the instance without its stop message.
+   *
+   * @param why completes a sentence about the singleton
    */
-  record GivenUp(long token) implements SingletonHost.Command {}
+  record Abort(String why) implements NoSerializationVerificationNeeded {}
 
   private enum Phase {
     ACTING,
@@ -84,29 +81,29 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   /** How long an ended tenure forwards messages from remote proxies that have a stale location. */
   private static final Duration LINGER_TIME = Duration.ofSeconds(30);
 
+  /** How often progress renews the time to stop. An instance may persist events for ever. */
+  private static final int MAX_RENEWALS = 5;
+
   private final RaftSingletonActor<M> singleton;
   private final long token;
-  private final BooleanSupplier mayAct;
   private final Local local;
   private final TimerScheduler<Object> timers;
   private final InstanceQueue queue;
   private final ActorRef<Object> instance;
+
+  @SuppressWarnings("FieldCanBeLocal") // The watch lasts while it is referenced.
+  private final TokenWatch watch;
+
   private Phase phase = Phase.ACTING;
   private boolean stopped;
-  private boolean paused;
-  private boolean isDraining;
+  private int renewals;
   private boolean hasProgressed;
 
-  /**
-   * The objects that all tenures of one singleton in this process share.
-   *
-   * @param pauseReason explains in log messages why this process has no valid lease
-   */
+  /** The objects that all tenures of one singleton in this process share. */
   record Local(
       ActorRef<SingletonHost.Command> host,
       ActorRef<Object> proxy,
       PauseBudget budget,
-      Supplier<String> pauseReason,
       SingletonCounters counters) {}
 
   private Tenure(
@@ -119,11 +116,13 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     super(context);
     this.singleton = singleton;
     this.token = token;
-    this.mayAct = mayAct;
     this.local = local;
     this.timers = timers;
-    local.budget().reset();
-    queue = InstanceActor.start(context, singleton, token, mayAct, local);
+    watch =
+        TokenWatch.watch(
+            new FencingToken(token), () -> local.host().tell(new SingletonHost.Refused(token)));
+    queue =
+        InstanceActor.start(context, singleton, watch.behaviorOf(singleton), token, mayAct, local);
     instance = Adapter.toTyped(queue.instance());
     local.proxy().tell(new SingletonProxy.Started(token, queue));
     context.watch(instance);
@@ -153,6 +152,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
         .onMessage(Command.class, this::onCommand)
+        .onMessage(Abort.class, this::onAbort)
         .onAnyMessage(this::onMessage)
         .onSignal(Terminated.class, this::onInstanceStopped)
         .build();
@@ -168,70 +168,15 @@ final class Tenure<M> extends AbstractBehavior<Object> {
 
   private Behavior<Object> onCommand(Command command) {
     return switch (command) {
-      case CHECK_LEASE -> checkLease();
       case HAND_OVER -> handOver();
-      case LOST -> lost();
-      case STOP_DEFERRED -> onStopDeferred();
+      case STOP_ARRIVED -> onStopArrived();
       case PROGRESS -> onProgress();
       case CHECK_PROGRESS -> checkProgress();
       case STOP_OVERDUE -> onStopOverdue();
+      case STOP_BLOCKED -> onStopBlocked();
       case STILL_STOPPING -> warn();
       case LINGER_ENDED -> Behaviors.stopped();
     };
-  }
-
-  /** Pauses or resumes the instance. A timer repeats the check during a pause. */
-  private Behavior<Object> checkLease() {
-    if (stopped || phase == Phase.ABORTED) {
-      return this;
-    }
-    if (mayAct.getAsBoolean()) {
-      resume();
-    } else {
-      pause();
-    }
-    return this;
-  }
-
-  private void pause() {
-    if (!paused) {
-      paused = true;
-      local.counters().paused(queue::numberOfMessages);
-      timers.cancel(Command.CHECK_PROGRESS);
-      getContext()
-          .getLog()
-          .warn(
-              "Singleton '{}' with token {} is paused: its lease has expired and is not renewed"
-                  + " yet",
-              singleton.name(),
-              token);
-    }
-    local.budget().measure();
-    if (local.budget().isSpent()) {
-      local.host().tell(new GivenUp(token));
-      stopAtOnce(
-          "has too many waiting messages for the heap, and will be assigned again ("
-              + local.pauseReason().get()
-              + ")");
-    } else if (!timers.isTimerActive(Command.CHECK_LEASE)) {
-      timers.startSingleTimer(Command.CHECK_LEASE, POLL_INTERVAL);
-    }
-  }
-
-  private void resume() {
-    if (paused) {
-      paused = false;
-      local.counters().resumed();
-      local.budget().reset();
-      scheduleProgressCheck();
-      getContext()
-          .getLog()
-          .warn(
-              "Singleton '{}' with token {} goes on: its lease is valid again",
-              singleton.name(),
-              token);
-    }
-    PausableQueue.wake(queue.instance());
   }
 
   private Behavior<Object> handOver() {
@@ -252,10 +197,12 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     return lingerIfEnded();
   }
 
-  private Behavior<Object> onStopDeferred() {
-    isDraining = true;
-    hasProgressed = false;
-    scheduleProgressCheck();
+  private Behavior<Object> onStopArrived() {
+    // The application may send the stop message too.
+    if (phase == Phase.HANDING_OVER && !stopped && !timers.isTimerActive(Command.CHECK_PROGRESS)) {
+      hasProgressed = false;
+      timers.startSingleTimer(Command.CHECK_PROGRESS, timeToStop(getContext().getSystem()));
+    }
     return this;
   }
 
@@ -264,29 +211,36 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     return this;
   }
 
-  /**
-   * Schedules a check that a stopping instance makes progress. The interval starts again after a
-   * pause. An instance with a stop message is never checked, because it may be waiting for a future
-   * or a child whose progress is not visible here.
-   */
-  private void scheduleProgressCheck() {
-    if (isDraining && !paused) {
-      long phaseNanos =
-          CoordinatedShutdown.get(getContext().getSystem())
-              .timeout(CoordinatedShutdown.PhaseClusterExiting())
-              .toNanos();
-      timers.startSingleTimer(Command.CHECK_PROGRESS, Duration.ofNanos(phaseNanos));
-    }
+  /** Returns the time that an instance has at a shutdown, and a tenth more for late timers. */
+  static Duration timeToStop(ActorSystem<?> system) {
+    long phaseNanos =
+        CoordinatedShutdown.get(system)
+            .timeout(CoordinatedShutdown.PhaseClusterExiting())
+            .toNanos();
+    return Duration.ofNanos(phaseNanos).plusNanos(phaseNanos / 10);
   }
 
   private Behavior<Object> checkProgress() {
-    if (!hasProgressed) {
-      return onStopOverdue();
+    if (hasProgressed && renewals++ < MAX_RENEWALS) {
+      // Send the stop message again, because a behavior forgets it if its supervisor restarts the
+      // behavior.
+      queue.sendStop(InstanceActor.stopMessage(singleton));
+      return this;
     }
-    // Send the stop signal again, because a behavior forgets the signal if its supervisor restarts
-    // the behavior.
-    isDraining = false;
-    queue.sendStop(InstanceActor.stopMessage(singleton));
+    timers.startSingleTimer(
+        Command.STOP_BLOCKED, timeToStop(getContext().getSystem()).multipliedBy(2));
+    return onStopOverdue();
+  }
+
+  private Behavior<Object> onStopBlocked() {
+    getContext()
+        .getLog()
+        .error(
+            "Singleton '{}' with token {} is blocked in a handler since its stop message, and moves"
+                + " without waiting for it. Give the calls in that handler a timeout.",
+            singleton.name(),
+            token);
+    local.host().tell(new SingletonHost.Abandoned(token));
     return this;
   }
 
@@ -297,8 +251,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> lost() {
-    stopAtOnce("is lost");
+  private Behavior<Object> onAbort(Abort abort) {
+    stopAtOnce(abort.why());
     return lingerIfEnded();
   }
 
@@ -331,7 +285,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private Behavior<Object> onInstanceStopped(Terminated terminated) {
     stopped = true;
     timers.cancel(Command.STILL_STOPPING);
-    timers.cancel(Command.CHECK_LEASE);
+    timers.cancel(Command.STOP_BLOCKED);
     timers.cancel(Command.CHECK_PROGRESS);
     if (phase != Phase.ACTING) {
       getContext()

@@ -38,17 +38,23 @@ public final class RandomPauses {
   }
 
   private static final String CONFIG =
-      "control-aware.mailbox-type = org.apache.pekko.dispatch.UnboundedControlAwareMailbox";
+      """
+      control-aware.mailbox-type = org.apache.pekko.dispatch.UnboundedControlAwareMailbox
+      pekko-raft.election-timeout = 1 minute # so that no pause reaches its limit
+      """;
 
   private final ApplicationCluster cluster;
   private final SplittableRandom random;
   private final List<Feature> features = new ArrayList<>();
   private final GeneratedActor generated;
   private final Pausable pausable;
+  private final boolean pausesLate;
+  private boolean hasLease = true;
   private int jobs;
   private int urgent;
 
-  private RandomPauses(ApplicationCluster cluster, Host host, long seed) {
+  private RandomPauses(ApplicationCluster cluster, Host host, boolean pausesLate, long seed) {
+    this.pausesLate = pausesLate;
     this.cluster = cluster;
     random = new SplittableRandom(seed);
     while (features.isEmpty()) {
@@ -59,6 +65,9 @@ public final class RandomPauses {
     if (features.contains(Feature.BACKOFF)) {
       // The backoff supervisor has its own stash, which breaks the other features' guarantees.
       features.retainAll(List.of(Feature.BACKOFF, Feature.TIMERS, Feature.ADAPTER, Feature.PIPE));
+    }
+    if (pausesLate) {
+      features.remove(Feature.LOSES_LEASE_IN_HANDLER);
     }
     generated = new GeneratedActor(features, random.split(), cluster::now, () -> setLease(false));
     // The dispatcher is set too, because outside a shard the gate takes the actor's mailbox type
@@ -71,6 +80,15 @@ public final class RandomPauses {
   }
 
   public static void check(Host host) {
+    check(host, /* pausesLate= */ false);
+  }
+
+  /** For an actor whose pause begins a millisecond after the end of its lease at the latest. */
+  public static void checkWithLatePauses(Host host) {
+    check(host, /* pausesLate= */ true);
+  }
+
+  private static void check(Host host, boolean pausesLate) {
     Long only = Long.getLong("raft.seed");
     LongStream seeds =
         only == null
@@ -82,7 +100,7 @@ public final class RandomPauses {
       cluster.expectError(NotSerializableException.class); // the messages stay in their process
       seeds.forEach(
           seed -> {
-            RandomPauses run = new RandomPauses(cluster, host, seed);
+            RandomPauses run = new RandomPauses(cluster, host, pausesLate, seed);
             run.play().stream()
                 .findFirst()
                 .ifPresent(
@@ -99,7 +117,8 @@ public final class RandomPauses {
   }
 
   private void setLease(boolean isValid) {
-    generated.hasLease = isValid;
+    hasLease = isValid;
+    generated.hasLease = isValid || (pausesLate && generated.hasLease);
     pausable.lease().accept(isValid);
   }
 
@@ -107,7 +126,9 @@ public final class RandomPauses {
   private List<String> play() {
     for (int step = 0; step < 40; step++) {
       cluster.machine("a").run(this::step);
-      cluster.elapse(Duration.ofMillis(random.nextInt(5, 80)));
+      cluster.elapse(Duration.ofMillis(1));
+      generated.hasLease = hasLease;
+      cluster.elapse(Duration.ofMillis(random.nextInt(4, 79)));
       generated.urgentArrived = isControlAware() ? urgent : 0;
     }
     for (int round = 0; round < 200 && !missing().isEmpty(); round++) {
@@ -123,7 +144,7 @@ public final class RandomPauses {
 
   private void step() {
     switch (random.nextInt(6)) {
-      case 0, 1 -> setLease(!generated.hasLease);
+      case 0, 1 -> setLease(!hasLease);
       case 2 -> {
         urgent++;
         pausable.actor().tell(new GeneratedActor.Urgent());

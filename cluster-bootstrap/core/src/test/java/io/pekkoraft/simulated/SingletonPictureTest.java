@@ -30,6 +30,13 @@ class SingletonPictureTest {
   private static final String PICTURE = "a-job-left-behind";
   private static final Duration EVERY = Duration.ofMillis(400);
 
+  /** Without direct connections, the isolated instance lives long enough to show in the picture. */
+  private static final String CONFIG =
+      """
+      include classpath("pekko-raft-application.conf")
+      pekko-raft.lane.enabled = off
+      """;
+
   private enum Command {
     STOP
   }
@@ -71,7 +78,7 @@ class SingletonPictureTest {
     ApplicationCluster run() {
       ApplicationCluster cluster =
           ApplicationTestKit.of(this::main)
-              .config("include classpath(\"pekko-raft-application.conf\")")
+              .config(CONFIG)
               .replayedBy("mvn -pl cluster-bootstrap -am test -Dtest=SingletonPictureTest")
               .start();
       cluster.always("what a later instance wrote stays", () -> !overwritten);

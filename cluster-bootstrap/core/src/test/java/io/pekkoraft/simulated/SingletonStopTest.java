@@ -164,9 +164,10 @@ class SingletonStopTest {
   @Test
   void without_a_majority_the_host_shuts_down_without_delivering_the_stop_message() {
     try (ApplicationCluster cluster = start(3, 1)) {
-      cluster.others(host()).forEach(cluster::crash);
+      String host = host();
+      cluster.others(host).forEach(cluster::crash);
       cluster.elapse(Duration.ofSeconds(1));
-      assertThat(timeToTerminate(cluster, host())).isLessThan(Duration.ofSeconds(5));
+      assertThat(timeToTerminate(cluster, host)).isLessThan(Duration.ofSeconds(5));
       assertThat(heard).isEmpty();
     }
   }
@@ -178,9 +179,9 @@ class SingletonStopTest {
       cluster.others(host).forEach(cluster::pause);
       cluster.elapse(Duration.ofSeconds(1));
       ActorRef<String> proxy = cluster.on(host, this::proxy);
-      for (int batch = 0; batch < 100; batch++) {
+      for (int batch = 0; batch < 10; batch++) {
         assertThat(instances.alive()).isOne();
-        cluster.machine(host).run(() -> Collections.nCopies(1000, "job").forEach(proxy::tell));
+        cluster.machine(host).run(() -> Collections.nCopies(10_000, "job").forEach(proxy::tell));
         cluster.elapse(Duration.ofMillis(60));
       }
       assertThat(instances.alive()).isZero();

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Blob;
@@ -14,11 +16,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -83,6 +87,40 @@ public class FencedTest {
     connection.setAutoCommit(false);
     connection.createStatement().execute("INSERT INTO invoice VALUES (" + id + ")");
     return connection;
+  }
+
+  @Test
+  void a_singleton_whose_token_the_database_refuses_is_given_up() throws SQLException {
+    ScriptedSession session = new ScriptedSession();
+    List<FencingToken> tokens = new ArrayList<>();
+    RaftSingletonActor<Object> singleton =
+        RaftSingletonActor.of(
+            token -> {
+              tokens.add(token);
+              return Behaviors.ignore();
+            },
+            "one");
+    try (ApplicationCluster cluster = ApplicationTestKit.of(system -> {}).processes(1).start()) {
+      var unused =
+          cluster.on(
+              "a", system -> new RaftSingleton(system, session, () -> false).init(singleton));
+      session.hold("singleton/one", 1);
+      cluster.machine("a").run(() -> session.offered("singleton/one").assigned(1));
+      cluster.elapse(Duration.ofMinutes(1));
+      DataSource own = Fenced.dataSource(pool, "invoice-numbers", tokens.get(0));
+      instance(2);
+      assertThat(session.released).isEmpty();
+
+      cluster
+          .machine("a")
+          .run(
+              () ->
+                  assertThatThrownBy(() -> run(own, INSERT))
+                      .isInstanceOf(StaleTokenException.class));
+
+      cluster.elapse(Duration.ofMillis(100));
+      assertThat(session.released).containsExactly(1L);
+    }
   }
 
   private interface Work {

@@ -82,7 +82,7 @@ class InstanceMailboxTest {
 
   private ActorRef<Object> startPaused(RaftSingletonActor<Object> singleton, long token) {
     ActorRef<Object> proxy =
-        cluster.on("a", system -> new RaftSingleton(system, session).init(singleton));
+        cluster.on("a", system -> new RaftSingleton(system, session, () -> false).init(singleton));
     run(() -> session.offered(NAME).assigned(token));
     run(() -> session.located(NAME, Optional.of(session.acting.remove())));
     return proxy;
@@ -119,22 +119,21 @@ class InstanceMailboxTest {
   }
 
   @Test
-  void an_instance_that_ignores_the_stop_signal_is_stopped_after_it_has_run_for_ten_more_seconds() {
+  void an_instance_that_ignores_the_stop_signal_is_stopped_eleven_seconds_later() {
     startPaused(RaftSingletonActor.of(listener, "one"), 1);
     run(() -> session.hold(NAME, 1));
     run(() -> session.offered(NAME).handOver(1));
-    session.holdNothing(NAME);
-    run(() -> session.offered(NAME).lapsed(1));
-    cluster.elapse(Duration.ofSeconds(20));
-    session.hold(NAME, 1);
-    cluster.elapse(Duration.ofSeconds(9));
+    cluster.elapse(Duration.ofSeconds(10));
     assertThat(session.released).isEmpty();
-    cluster.elapse(Duration.ofSeconds(2));
+    cluster.elapse(Duration.ofSeconds(1));
     assertThat(session.released).containsExactly(1L);
   }
 
   @Test
-  void a_rebalancing_waits_for_an_instance_that_needs_a_minute_after_its_stop_message() {
+  void a_rebalancing_waits_for_an_instance_that_needs_a_minute_if_a_shutdown_would() {
+    cluster.crash("a");
+    cluster.configure("a", "pekko.coordinated-shutdown.phases.cluster-exiting.timeout = 1 minute");
+    cluster.start("a");
     Behavior<Object> slow =
         Behaviors.withTimers(
             timers ->
@@ -215,7 +214,7 @@ class InstanceMailboxTest {
     Behavior<Object> cancelling =
         Behaviors.setup(
             context -> {
-              context.setReceiveTimeout(Duration.ofSeconds(2), "idle");
+              context.setReceiveTimeout(Duration.ofSeconds(1), "idle");
               return Behaviors.receiveMessage(
                   message -> {
                     heard.add(message);
@@ -231,7 +230,7 @@ class InstanceMailboxTest {
         1);
     session.holdNothing(NAME);
     run(() -> session.offered(NAME).handOver(1));
-    cluster.elapse(Duration.ofSeconds(3));
+    cluster.elapse(Duration.ofMillis(1500));
     run(() -> session.hold(NAME, 1));
     assertThat(heard).containsExactly("stop");
     assertThat(session.released).isEmpty();

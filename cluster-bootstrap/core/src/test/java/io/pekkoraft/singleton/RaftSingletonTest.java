@@ -118,7 +118,7 @@ class RaftSingletonTest {
     kit =
         ActorTestKit.create(
             ConfigFactory.parseString(configuration).withFallback(ConfigFactory.load()));
-    return new RaftSingleton(kit.system(), session);
+    return new RaftSingleton(kit.system(), session, () -> false);
   }
 
   private void awaitOffers(String... names) {

@@ -8,6 +8,6 @@ import org.apache.pekko.actor.typed.ExtensionSetup;
  */
 final class ScriptedSetup extends ExtensionSetup<RaftSingleton> {
   ScriptedSetup(ScriptedSession session) {
-    super(RaftSingleton.Id.INSTANCE, system -> new RaftSingleton(system, session));
+    super(RaftSingleton.Id.INSTANCE, system -> new RaftSingleton(system, session, () -> false));
   }
 }

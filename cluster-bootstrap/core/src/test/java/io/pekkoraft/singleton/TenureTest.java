@@ -47,7 +47,7 @@ class TenureTest {
               .withFallback(ConfigFactory.load()));
   private final TestProbe<String> heard = kit.createTestProbe(String.class);
   private final ScriptedSession session = new ScriptedSession();
-  private final RaftSingleton singletons = new RaftSingleton(kit.system(), session);
+  private final RaftSingleton singletons = new RaftSingleton(kit.system(), session, () -> false);
   private final CountDownLatch handlerMayReturn = new CountDownLatch(1);
   private final BlockingQueue<OptionalLong> tokenAtTheStart = new LinkedBlockingQueue<>();
   private ActorRef<String> proxy = heard.ref();

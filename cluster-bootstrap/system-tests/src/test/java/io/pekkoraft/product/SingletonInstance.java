@@ -1,5 +1,6 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.singleton.RaftSingleton;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -14,7 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * The singleton actor of {@link SingletonWorkload}. Its process sends it numbered jobs, and a burst
  * of them during the first pause, which is when the singleton first has no lease. Each job restarts
  * a timer and toggles a receive timeout, so the mailbox holds stale timer messages after a pause.
- * The actor must never receive those. Some instances need five seconds to stop at a shutdown.
+ * The actor must never receive those. Some instances need five seconds to stop at a shutdown, and
+ * some ignore their stop message. Each has a child that works on a timer.
  */
 final class SingletonInstance {
   static final String STOP = "stop";
@@ -24,6 +26,9 @@ final class SingletonInstance {
 
   /** More messages than a singleton proxy can buffer. */
   private static final int BURST = 1100;
+
+  /** A child may notice the end of the lease late, and the lease may come and go. */
+  private static final int MAX_STEPS_WITHOUT_LEASE = 4;
 
   private record Job(int number) {}
 
@@ -42,6 +47,8 @@ final class SingletonInstance {
   private int handled;
   private boolean hasPaused;
   private boolean isStopped;
+  private long pauses;
+  private long pausedMillis;
 
   /**
    * Becomes true at the stop message, and false again when the instance finishes or is found to
@@ -78,6 +85,7 @@ final class SingletonInstance {
 
   private Behavior<Object> start(IntConsumer onRequest) {
     sendJobs(context.getSelf());
+    context.spawnAnonymous(Behaviors.<Integer>withTimers(this::child));
     return Behaviors.receive(Object.class)
         .onMessage(Job.class, this::onJob)
         .onMessage(Overdue.class, timer -> requireCurrent(timer, timer.jobs()))
@@ -99,6 +107,35 @@ final class SingletonInstance {
         .build();
   }
 
+  /** Each message counts the preceding steps without a lease. */
+  private Behavior<Integer> child(TimerScheduler<Integer> steps) {
+    steps.startSingleTimer(0, TIMEOUT);
+    return Behaviors.receiveMessage(
+        withoutLease -> {
+          run.require(
+              withoutLease <= MAX_STEPS_WITHOUT_LEASE,
+              Invariant.WORK_ENDS_WITH_LEASE,
+              () -> "the child of the singleton at " + process.node + " works without a lease");
+          steps.startSingleTimer(hasLease.getAsBoolean() ? 0 : withoutLease + 1, TIMEOUT);
+          return Behaviors.same();
+        });
+  }
+
+  private void requireShortPause(boolean isPaused) {
+    long count =
+        RaftSingleton.get(process.system).status(SingletonWorkload.NAME).orElseThrow().pauses();
+    pausedMillis = isPaused && count == pauses ? pausedMillis + JOB_EVERY_MILLIS : 0;
+    pauses = count;
+    Duration election =
+        process.system.settings().config().getDuration("pekko-raft.election-timeout");
+    run.require(
+        pausedMillis < 7 * election.toMillis(),
+        Invariant.WORK_ENDS_WITH_LEASE,
+        () ->
+            "the singleton at %s lives %d ms after its lease"
+                .formatted(process.node, pausedMillis));
+  }
+
   private void sendJobs(ActorRef<Object> self) {
     if (isStopped) {
       return;
@@ -108,6 +145,7 @@ final class SingletonInstance {
       self.tell(new Job(sent++));
     }
     hasPaused |= isPaused;
+    requireShortPause(isPaused);
     isFinishing &= !isPaused;
     process.finishAfter(JOB_EVERY_MILLIS, () -> sendJobs(self));
   }
@@ -133,6 +171,9 @@ final class SingletonInstance {
   }
 
   private Behavior<Object> onStop() {
+    if (handled % 8 == 7) {
+      return Behaviors.same();
+    }
     if (process.isAlive() || handled % 2 == 0) {
       return Behaviors.stopped();
     }

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.Behavior;
 
 /** Checks that a singleton has one active instance at a time, and that every process reaches it. */
 final class SingletonWorkload implements Workload {
-  private static final String NAME = "singleton";
+  static final String NAME = "singleton";
 
   private final Instances instances = Instances.of(NAME);
   private final Run run;

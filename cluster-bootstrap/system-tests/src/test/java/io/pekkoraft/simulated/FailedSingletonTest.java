@@ -14,6 +14,7 @@ import io.pekkoraft.server.health.HealthVerdict;
 import io.pekkoraft.server.health.NodesHealth;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
+import io.pekkoraft.singleton.RaftSingletonSettings;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -26,6 +27,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -134,6 +136,44 @@ class FailedSingletonTest {
       assertThat(nodes.rows()).hasSize(3);
       assertThat(nodes.problems()).isEmpty();
       assertThat(failedAt(host)).isZero();
+    }
+  }
+
+  @Test
+  void a_singleton_that_has_stopped_itself_is_reported_when_messages_wait_for_it() {
+    try (ApplicationCluster cluster = startAndEnd("stops itself")) {
+      cluster.elapse(Duration.ofSeconds(15));
+      assertThat(failedAt(host)).isZero();
+      String other = cluster.others(host).get(0);
+      cluster.machine(other).run(() -> requireNonNull(proxies.get(other)).tell("work"));
+      cluster.elapse(Duration.ofSeconds(1));
+      NodesHealth nodes = survey(cluster, other);
+      assertThat(nodes.verdict().orElseThrow().headline())
+          .isEqualTo("A singleton has failed on " + host);
+      assertThat(nodes.problems()).singleElement().asString().contains("'billing'");
+      assertThat(failedAt(host)).isOne();
+    }
+  }
+
+  @Test
+  void a_singleton_that_no_process_may_host_is_reported() {
+    try (ApplicationCluster cluster =
+        ApplicationTestKit.of(
+                system ->
+                    RaftSingleton.get(system)
+                        .init(
+                            RaftSingletonActor.of(Behaviors.empty(), "billing")
+                                .withSettings(
+                                    RaftSingletonSettings.create(system).withRole("backend"))))
+            .start()) {
+      cluster.elapse(SETTLE);
+      assertThat(survey(cluster, "a").problems()).isEmpty();
+      cluster.elapse(Duration.ofSeconds(11));
+      assertThat(survey(cluster, "a").problems())
+          .isNotEmpty()
+          .allMatch(
+              problem ->
+                  problem.toString().contains("no process works as the singleton 'billing'"));
     }
   }
 }

@@ -1,6 +1,8 @@
 package io.pekkoraft.coordination.actor;
 
 import io.pekkoraft.callback.Completions;
+import io.pekkoraft.client.MemberContact;
+import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.coordination.SessionId;
 import io.pekkoraft.session.Session;
 import java.time.Duration;
@@ -22,10 +24,12 @@ public final class ApplicationSession implements Session {
 
   private final ActorSystem<?> system;
   private final Session direct;
+  private final MemberLookup members;
   private final Completions completions;
   private CompletionStage<?> lastCall = CompletableFuture.completedFuture(true);
 
-  ApplicationSession(ActorSystem<?> system, Session direct) {
+  ApplicationSession(ActorSystem<?> system, Session direct, MemberLookup members) {
+    this.members = members;
     this.system = system;
     this.direct = direct;
     this.completions = Completions.of(system);
@@ -37,6 +41,11 @@ public final class ApplicationSession implements Session {
    */
   public static Session direct(Session session) {
     return session instanceof ApplicationSession wrapped ? wrapped.direct : session;
+  }
+
+  /** Begins to watch which members of the coordination group this process reaches. */
+  public MemberContact contactMembers() {
+    return new MemberContact(system, members);
   }
 
   /** Runs a callback after all earlier ones, even if one of them ran out of memory. */

@@ -101,7 +101,7 @@ public final class Coordination {
                         : null);
     actor.set(sessionActor);
     HandOverBarrier.register(system, settings, session, hosted, addresses);
-    return new ApplicationSession(system, session);
+    return new ApplicationSession(system, session, members);
   }
 
   /**

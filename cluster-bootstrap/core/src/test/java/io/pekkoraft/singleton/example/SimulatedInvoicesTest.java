@@ -57,7 +57,7 @@ class SimulatedInvoicesTest {
   void one_instance_remains_after_all_faults_have_healed(ApplicationCluster cluster) {
     cluster.await("an instance", Duration.ofSeconds(10), () -> instances.alive() == 1);
     cluster.isolate(instances.processes().get(0));
-    cluster.await("the next instance", Duration.ofSeconds(2), () -> instances.alive() == 2);
+    cluster.await("the next instance", Duration.ofSeconds(2), () -> instances.tokens().size() == 2);
 
     cluster.heal();
     cluster.await("only the next instance", Duration.ofSeconds(5), () -> instances.alive() == 1);
