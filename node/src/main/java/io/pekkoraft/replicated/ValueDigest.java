@@ -8,6 +8,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
 import java.util.BitSet;
@@ -144,6 +145,8 @@ final class ValueDigest {
       return digest(ScalaValues.asJava(value), path, depth);
     } else if (value instanceof Product product && names.fields().isEmpty()) {
       return ofProduct(product, path, depth);
+    } else if (value instanceof ZonedDateTime time) { // a serializer may turn "UTC" into "Z"
+      return ofText(time.withZoneSameInstant(time.getZone().normalized()).toString());
     } else if (value instanceof Date date) {
       return mix(date.getTime());
     } else if (ValueClass.of(value).isOpaque()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -65,6 +66,12 @@ class ValueDigestTest {
   static final class Person {
     final List<Person> friends = new ArrayList<>();
     int age;
+  }
+
+  @Test
+  void a_time_has_one_digest_whichever_name_its_fixed_zone_has() {
+    assertThat(ValueDigest.of(ZonedDateTime.parse("2027-03-01T10:00Z[UTC]")))
+        .isEqualTo(ValueDigest.of(ZonedDateTime.parse("2027-03-01T10:00Z")));
   }
 
   @Test
