@@ -14,8 +14,8 @@ final class HistoryCheck {
           + " answering. After a restart, members would apply their logs again, and confirmed"
           + " results would change.";
   private static final String LOOK_ALIKE =
-      "\n    They look alike, but their bytes differ, as with another class, serializer,"
-          + " compression or offset of a time.";
+      "\n    They look alike, but their bytes differ, as with another class, serializer"
+          + " or compression.";
 
   private final CheckedBuild build;
   private final RecordedBuild recorded;

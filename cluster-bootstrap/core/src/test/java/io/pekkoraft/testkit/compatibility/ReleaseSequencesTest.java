@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.compatibility;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -19,7 +20,6 @@ import io.pekkoraft.testkit.client.ReplicatedClients;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -492,14 +492,11 @@ class ReleaseSequencesTest {
   record Remind(OffsetDateTime time) implements Cbor {}
 
   @Test
-  void an_example_may_come_back_changed_as_a_time_with_an_offset_does() {
+  void an_example_that_would_come_back_changed_is_refused() {
     var definition = sum(Remind.class, (sum, c) -> c.time().toEpochSecond());
     Remind example = new Remind(OffsetDateTime.parse("2027-01-01T10:00+01:00"));
 
-    String text = check(null, definition, example).text();
-
-    assertThat(check(text, definition, example))
-        .isEqualTo(new BuildVerdict(List.of(), text, List.of()));
+    assertThatThrownBy(() -> check(null, definition, example)).hasMessageContaining("Remind.time");
   }
 
   interface Parcel1 {
@@ -687,25 +684,14 @@ class ReleaseSequencesTest {
   }
 
   @Test
-  void an_example_with_a_time_offset_can_be_replaced() {
-    OffsetDateTime time = OffsetDateTime.parse("2027-01-01T10:00+01:00");
-
-    assertThat(changes(new Remind(time), new Remind(time.plusDays(1)))).isEmpty();
-  }
-
-  private static Replicated<Long> remindingAt(String offset) {
-    return cell(
-        value -> value,
-        value -> new Remind(Instant.ofEpochSecond(value).atOffset(ZoneOffset.of(offset))));
-  }
-
-  @Test
   void a_changed_reply_is_found_even_if_it_reads_as_before() {
-    String text = check(null, remindingAt("+01:00"), new Put(1)).text();
+    String text = check(null, cell(value -> value, value -> value), new Put(1)).text();
 
-    assertThat(names(check(text, remindingAt("+01:00"), new Put(1)))).isEmpty();
-    assertThat(names(check(text, remindingAt("+02:00"), new Put(1))))
-        .singleElement()
+    assertThat(names(check(text, cell(value -> value, value -> value), new Put(1)))).isEmpty();
+    assertThat(
+            names(check(text, cell(value -> value, value -> Math.toIntExact(value)), new Put(1))))
+        .hasSize(2) // the first finding is the new class
+        .last()
         .asString()
         .contains("The reply to the command Put", "their bytes differ");
   }
