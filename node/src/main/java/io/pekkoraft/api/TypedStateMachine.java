@@ -4,6 +4,7 @@ import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.Printable;
+import io.pekkoraft.values.UnchangedValues;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -16,7 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Prefer {@link io.pekkoraft.replicated.Replicated} in new code, unless you need your own codecs
  * or other methods of {@code StateMachine}. {@code Replicated} has a reply type for each command,
- * and it retries safely.
+ * and it retries safely. It also withholds a command's reply that its serializer would change, of
+ * which this class only warns.
  *
  * <p>A member stops applying at a command that it cannot decode, such as one with a class or an
  * enum constant that it does not know. It goes on when it is restarted with a codec that reads the
@@ -73,7 +75,15 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
     }
     A answer = onCommand(context, read);
     try {
-      return TypedAnswers.of(codecs.answers().toBytes(answer));
+      byte[] bytes = codecs.answers().toBytes(answer);
+      // The result must not depend on the check, because members compare its bytes.
+      UserCode.run(
+          () -> UnchangedValues.require(codecs.answers(), answer, bytes),
+          changed -> {
+            LOG.warn("the answer at index {}: {}", context.index(), Printable.of(changed));
+            ApplicationErrors.report("an answer does not survive its serializer", changed);
+          });
+      return TypedAnswers.of(bytes);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       LOG.warn("the answer at index {} cannot be written: {}", context.index(), Printable.of(e));
@@ -109,6 +119,6 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
 
   @Override
   public final byte[] query(byte[] query) {
-    return codecs.answers().toBytes(onQuery(codecs.queries().fromBytes(query)));
+    return UnchangedValues.toBytes(codecs.answers(), onQuery(codecs.queries().fromBytes(query)));
   }
 }

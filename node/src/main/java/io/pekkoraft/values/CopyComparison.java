@@ -6,6 +6,7 @@ import static io.pekkoraft.values.Remedies.KEEP;
 import static io.pekkoraft.values.Remedies.KEEP_ORDER;
 import static io.pekkoraft.values.Remedies.NATURAL_ORDER;
 import static io.pekkoraft.values.Remedies.NO_SCALA_ENUM;
+import static io.pekkoraft.values.Remedies.ONCE;
 import static io.pekkoraft.values.Remedies.ONE_PLACE;
 
 import java.lang.reflect.Field;
@@ -315,7 +316,7 @@ final class CopyComparison {
   private void compareInOrder(
       Collection<?> value, Collection<?> copy, Place place, Place elements) {
     if (value.size() != copy.size()) {
-      differs(place, "comes back with other elements", KEEP);
+      differs(place, "comes back with other elements", copy.size() > value.size() ? ONCE : KEEP);
       return;
     }
     Iterator<?> copied = copy.iterator();

@@ -16,6 +16,8 @@ final class Remedies {
   static final String KEEP_ORDER = "Make the serializer keep the order, or use a List";
   static final String NATURAL_ORDER =
       "Use keys or elements whose natural order is the one that you need";
+  static final String ONCE =
+      "Make the serializer write it once. With Jackson, mark its other getters with @JsonIgnore";
   static final String ONE_PLACE =
       "Keep it in one place and refer to it by a key, or make it immutable";
   static final String NO_SCALA_ENUM =

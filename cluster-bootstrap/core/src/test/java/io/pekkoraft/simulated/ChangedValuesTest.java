@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Codecs;
+import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedRaftClient;
+import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
@@ -24,6 +26,8 @@ import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import io.pekkoraft.values.ChangedValueException;
 import io.pekkoraft.values.UnchangedValues;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -191,6 +195,36 @@ final class ChangedValuesTest {
                 answer(() -> typed.propose(meeting, TIMEOUT)),
                 answer(() -> typed.read(meeting, ReadConsistency.local(), TIMEOUT))))
         .allSatisfy(it -> assertThat(it.toString()).contains("Rejected", "Meeting.begins"));
+  }
+
+  @Test
+  void a_typed_state_machine_refuses_a_read_whose_answer_would_change() {
+    var codecs = Codecs.serialization(system, Long.class, Long.class, Meeting.class);
+    var machine = new Meetings(codecs);
+    assertThatThrownBy(() -> machine.query(codecs.queries().toBytes(1L)))
+        .hasMessageContaining("Meeting.begins");
+  }
+
+  private static final class Meetings extends TypedStateMachine<Long, Long, Meeting> {
+    Meetings(Codecs<Long, Long, Meeting> codecs) {
+      super(codecs);
+    }
+
+    @Override
+    protected Meeting onCommand(CommandContext context, Long command) {
+      return new Meeting(TIME);
+    }
+
+    @Override
+    protected Meeting onQuery(Long query) {
+      return new Meeting(TIME);
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) {}
+
+    @Override
+    public void restore(InputStream in) {}
   }
 
   @Test
