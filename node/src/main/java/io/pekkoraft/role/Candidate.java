@@ -8,6 +8,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.identity.CopiedDisk;
 import io.pekkoraft.state.RaftEvent;
 import java.util.HashSet;
 import java.util.Map;
@@ -39,6 +40,7 @@ public final class Candidate extends Role {
 
   private final long transferId;
   private final long earlierLeasesNanos;
+  private final long beganNanos;
 
   /**
    * @param preVoters the members that granted the pre-vote, including this one
@@ -56,6 +58,7 @@ public final class Candidate extends Role {
     super(subsystems);
     this.transferId = transferId;
     this.earlierLeasesNanos = earlierLeasesNanos;
+    this.beganNanos = node.monotonicNanos();
   }
 
   @Override
@@ -105,6 +108,9 @@ public final class Candidate extends Role {
   }
 
   Role onVoteReply(NodeId from, VoteReply reply) {
+    if (hasExpired()) {
+      return this;
+    }
     if (reply.verdict().granted()) {
       granted.add(from);
       return leadIfWon();
@@ -112,6 +118,12 @@ public final class Candidate extends Role {
     refused.put(from, reply.verdict());
     node.observer().voteRefused(from, false, reply.verdict());
     return this;
+  }
+
+  /** A voter that has forgotten its vote relies on this limit; see {@link CopiedDisk}. */
+  private boolean hasExpired() {
+    return node.monotonicNanos() - beganNanos
+        > CopiedDisk.ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
   }
 
   @Override

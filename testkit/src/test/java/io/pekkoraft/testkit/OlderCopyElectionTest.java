@@ -253,7 +253,7 @@ class OlderCopyElectionTest {
     absent.crash();
 
     restored.start();
-    simulation.elapse(SECOND.multipliedBy(15));
+    simulation.elapse(SECOND.multipliedBy(31));
 
     assertThat(restored.disk().isCopy()).isFalse();
   }

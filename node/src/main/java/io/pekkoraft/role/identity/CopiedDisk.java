@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  *       for itself, only when all have replied, and only for a later term and a log that is as new
  *       as each of theirs. By Raft 5.4.1, that log has every committed entry.
  *   <li>The member may have forgotten a later term than a leader's, and a leader that was paused
- *       has not stepped down. So it ignores a leader, heartbeats included, until those voters that
- *       may know a later term are no majority, this member included. The others have shown that
- *       they know none since its start: by a reply to it, or by keeping the leader in office
+ *       has not stepped down. A single silent voter may also be a candidate that holds a forgotten
+ *       vote, and has yet to complete its majority. So the member ignores a leader, heartbeats
+ *       included, until all other voters have replied that they know no later term. Or it waits
+ *       until such an election has expired, and a majority has then kept the leader in office
  *       without it.
  *   <li>The doubt ends when an entry of the leader's term is on this disk, and that leader has
  *       answered the {@link StaleDiskCheck} without objection. The entry brings all that earlier
@@ -44,15 +44,20 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>So a member that was only moved needs no operator while the others have a leader without it,
- * or all voters run. One gap remains among five or more voters: a candidate that does not reply may
- * hold a forgotten vote, and complete its majority only after the others have replied.
+ * or all voters run.
  */
 public final class CopiedDisk {
   /**
-   * The number of election timeouts that no leader runs for without a majority. It exceeds the
-   * longest wait in {@code QuorumWatch}, which is ten.
+   * The number of election timeouts for which a candidate accepts votes. No round of an election
+   * is longer, unless its timer is late.
    */
-  private static final int OFFICE_TIMEOUTS = 12;
+  public static final int ELECTION_TIMEOUTS = 16;
+
+  /**
+   * The number of election timeouts after which a leader has been confirmed by a majority, later
+   * than the end of any earlier election. The longest wait in {@code QuorumWatch} is ten.
+   */
+  private static final int OFFICE_TIMEOUTS = ELECTION_TIMEOUTS + 12;
 
   private final NodeContext node;
   private final DiskOrigin origin;
@@ -111,22 +116,20 @@ public final class CopiedDisk {
   }
 
   private boolean repliesRuleOutLaterTerm(NodeId leader, long term) {
-    Predicate<NodeId> mayKnowLater = voter -> terms.getOrDefault(voter, Long.MAX_VALUE) > term;
     LogEndReport end = ends.get(leader);
     if (end == null && !node.isKnownToLack(leader, Feature.LOG_ENDS)) {
       return false;
     }
-    if (end != null && !new TreeSet<>(end.voters()).equals(new TreeSet<>(voters()))) {
-      // The leader's configuration may be a joint one, whose majorities the reply does not show.
-      return end.voters().stream().filter(id -> !id.equals(node.self())).noneMatch(mayKnowLater);
-    }
-    return !node.state().configuration().isMajority(mayKnowLater);
+    return (end == null ? voters() : end.voters())
+        .stream()
+            .filter(voter -> !voter.equals(node.self()))
+            .allMatch(voter -> terms.getOrDefault(voter, Long.MAX_VALUE) <= term);
   }
 
   /**
    * Measures how long a leader that this member may not follow stays in office without it. That is
-   * the only evidence if the voters have changed, so that this member cannot ask them. As in {@code
-   * QuorumWatch}, a pause of the leader counts only as a short gap.
+   * the only evidence if a voter is silent, or is new so that this member cannot ask it. As in
+   * {@code QuorumWatch}, a pause of the leader counts only as a short gap.
    */
   public void ignore(Heartbeat heartbeat) {
     askVoters();
