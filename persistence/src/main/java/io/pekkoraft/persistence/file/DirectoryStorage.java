@@ -206,6 +206,11 @@ public final class DirectoryStorage implements Storage {
 
   @Override
   public void rename(String from, String to) throws IOException {
+    try {
+      InodeMark.beforeRename(resolve(from), resolve(to));
+    } catch (IOException failed) {
+      // The mark must not stop the log. Its next renewal reports a disk that keeps failing.
+    }
     Files.move(resolve(from), resolve(to), StandardCopyOption.ATOMIC_MOVE);
   }
 

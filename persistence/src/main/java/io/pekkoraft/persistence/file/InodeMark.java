@@ -2,6 +2,9 @@ package io.pekkoraft.persistence.file;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +15,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * each {@link #renew}, and an earlier copy has a path that the original no longer has. A renewal is
  * one atomic rename, so no crash makes the original look like a copy.
  *
+ * <p>A copy that is younger than the last renewal has the same mark, and a tool such as rsync
+ * replaces only the files that have changed. So the mark also has an empty file {@code NAME-INODE}
+ * for each segment of the write-ahead log, from before the segment is used.
+ *
  * <p>An image of the whole file system keeps all inodes, and cannot be noticed. All methods block.
  */
 @InternalApi
@@ -45,13 +55,16 @@ public final class InodeMark {
   private static final List<String> FILES =
       List.of(OUTER + "/first", INNER + "/middle", OUTER + "/last");
 
+  private static final Pattern SEGMENT = Pattern.compile("[0-9a-f]+\\.wal");
+  private static final Pattern SEGMENT_MARK = Pattern.compile("(" + SEGMENT + ")-[0-9a-f]+");
+
   private InodeMark() {}
 
   /** Returns whether the directory has a mark that was made elsewhere, or has been put back. */
   public static boolean isCopy(Path directory) throws IOException {
     return hasInodes(directory)
         && Files.exists(directory.resolve(NAME), NOFOLLOW_LINKS)
-        && genuine(directory) == null;
+        && (genuine(directory) == null || hasReplacedSegment(directory));
   }
 
   /** Declares the present files to be the originals, unlike all copies that were made so far. */
@@ -60,7 +73,7 @@ public final class InodeMark {
       return;
     }
     Path present = genuine(directory);
-    if (present == null) {
+    if (present == null || hasReplacedSegment(directory)) {
       create(directory);
     } else {
       String name = String.valueOf(present.getFileName());
@@ -69,6 +82,79 @@ public final class InodeMark {
       Files.move(present, present.resolveSibling(name.substring(0, count) + next), ATOMIC_MOVE);
       DirectoryStorage.sync(directory.resolve(NAME));
     }
+  }
+
+  /**
+   * Adds a file to the mark before it is renamed, if it becomes a segment in a marked directory. A
+   * file that it replaces stays in the mark, so that a crash raises no alarm.
+   */
+  static void beforeRename(Path file, Path renamed) throws IOException {
+    Path journal = renamed.getParent();
+    String name = String.valueOf(renamed.getFileName());
+    if (journal == null
+        || !journal.endsWith(StoreDirectories.JOURNAL)
+        || !SEGMENT.matcher(name).matches()
+        || !hasInodes(journal)) {
+      return;
+    }
+    Path mark = journal.resolveSibling(NAME);
+    if (!Files.isDirectory(mark, NOFOLLOW_LINKS)) {
+      return;
+    }
+    for (Map.Entry<String, List<String>> segment : segments(mark).entrySet()) {
+      if (Files.notExists(journal.resolve(segment.getKey()), NOFOLLOW_LINKS)) {
+        for (String gone : segment.getValue()) {
+          Files.deleteIfExists(mark.resolve(gone));
+        }
+      }
+    }
+    DirectoryStorage.createOwnerOnly(mark.resolve(segmentMark(name, file)));
+    DirectoryStorage.sync(mark);
+  }
+
+  private static String segmentMark(String name, Path file) throws IOException {
+    return name + "-" + Long.toHexString(inode(file));
+  }
+
+  /** Returns the mark's files for segments, by the segment's name. */
+  private static Map<String, List<String>> segments(Path mark) throws IOException {
+    return names(mark).stream()
+        .map(SEGMENT_MARK::matcher)
+        .filter(Matcher::matches)
+        .collect(groupingBy(parts -> parts.group(1), mapping(Matcher::group, toList())));
+  }
+
+  private static List<String> names(Path directory) throws IOException {
+    try (Stream<Path> listed = Files.list(directory)) {
+      return listed.map(path -> String.valueOf(path.getFileName())).toList();
+    } catch (NoSuchFileException none) {
+      return List.of();
+    }
+  }
+
+  private static boolean hasReplacedSegment(Path directory) throws IOException {
+    Map<String, String> present = presentSegments(directory);
+    return segments(directory.resolve(NAME)).entrySet().stream()
+        .anyMatch(
+            marked ->
+                present.containsKey(marked.getKey())
+                    && !marked.getValue().contains(present.get(marked.getKey())));
+  }
+
+  /** Returns the names that the present segments would have in the mark, by their own names. */
+  private static Map<String, String> presentSegments(Path directory) throws IOException {
+    Path journal = directory.resolve(StoreDirectories.JOURNAL);
+    Map<String, String> present = new TreeMap<>();
+    for (String name : names(journal)) {
+      try {
+        if (SEGMENT.matcher(name).matches()) {
+          present.put(name, segmentMark(name, journal.resolve(name)));
+        }
+      } catch (NoSuchFileException dropped) {
+        // The log is in use, and has just dropped this segment.
+      }
+    }
+    return present;
   }
 
   private static boolean hasInodes(Path directory) {
@@ -126,6 +212,9 @@ public final class InodeMark {
       DirectoryStorage.sync(changed);
     }
     Files.move(mark, unfinished.resolve(inodes(mark) + ".0"), ATOMIC_MOVE);
+    for (String segment : presentSegments(directory).values()) {
+      DirectoryStorage.createOwnerOnly(unfinished.resolve(segment));
+    }
     DirectoryStorage.sync(unfinished);
     deleteTree(directory.resolve(NAME));
     Files.move(unfinished, directory.resolve(NAME), ATOMIC_MOVE);

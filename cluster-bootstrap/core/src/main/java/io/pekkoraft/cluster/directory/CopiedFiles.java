@@ -46,6 +46,9 @@ final class CopiedFiles {
   /** The groups whose doubt was last made durable, or null if a new copy has stored none yet. */
   private @Nullable Set<String> stored;
 
+  /** Whether this process has declared the files that it started on to be the originals. */
+  private boolean isMarked;
+
   private boolean hasWarned;
   private boolean isClosed;
 
@@ -139,7 +142,11 @@ final class CopiedFiles {
     }
     try {
       storeDoubts();
-      provider.markOriginal(path);
+      // A later copy has been put back under the running process, and the next start must see it.
+      if (!isMarked || !provider.isCopy(path)) {
+        provider.markOriginal(path);
+        isMarked = true;
+      }
       hasWarned = false;
     } catch (IOException failed) {
       if (!hasWarned) {
