@@ -214,6 +214,17 @@ class SecretTest {
   }
 
   @Test
+  void a_refusal_ends_the_actor_system_so_that_its_port_closes() {
+    try (Systems systems = new Systems(temp, "a")) {
+      ActorSystem<?> system = systems.start("a", "pekko-raft.lane.bind-host = 0.0.0.0");
+      assertThatThrownBy(() -> PekkoRaft.get(system)).isInstanceOf(OperatorException.class);
+
+      assertThat(system.getWhenTerminated()).succeedsWithin(Duration.ofSeconds(20));
+      assertThat(log).anyMatch(line -> line.contains("PEKKO_RAFT_SECRET"));
+    }
+  }
+
+  @Test
   void a_secret_without_the_include_is_reported_at_the_start_and_refused_at_the_first_use() {
     try (Systems systems = new Systems(temp, "a")) {
       ActorSystem<?> system = systems.start("a", "pekko-raft.secret.file = raft-secret");

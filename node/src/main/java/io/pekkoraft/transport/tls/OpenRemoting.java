@@ -42,7 +42,14 @@ public final class OpenRemoting {
       new ExtensionId<>() {
         @Override
         public Extension createExtension(ActorSystem<?> system) {
-          check((ExtendedActorSystem) system.classicSystem());
+          try {
+            check((ExtendedActorSystem) system.classicSystem());
+          } catch (IllegalStateException refused) {
+            LOG.error("the actor system is terminated, because {}.", refused.getMessage());
+            // Not on this thread, because a task of the shutdown may wait for this extension.
+            system.executionContext().execute(system::terminate);
+            throw refused;
+          }
           return new Extension() {};
         }
       };
@@ -50,7 +57,8 @@ public final class OpenRemoting {
   private OpenRemoting() {}
 
   /**
-   * Checks an actor system before it serves anything. Blocks the first time.
+   * Checks an actor system before it serves anything. A refusal terminates the actor system,
+   * because its remoting already listens. Blocks the first time.
    *
    * @throws IllegalStateException if it is refused; the message says what to do
    */
