@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,11 +37,7 @@ public final class DeleteCommand extends KeyCommand {
   @Option(names = "--all", description = "Delete all keys.")
   boolean all;
 
-  @Option(
-      names = "--if",
-      paramLabel = "REVISION",
-      description = "Delete KEY only if it has this revision.")
-  @Nullable Long revision;
+  @Mixin RevisionOptions revision = new RevisionOptions();
 
   @Override
   protected int run(Console console) throws IOException {
@@ -52,8 +49,8 @@ public final class DeleteCommand extends KeyCommand {
       console.result(Map.of("key", key, "index", index), "OK");
       return DONE;
     }
-    if (revision != null) {
-      throw new IllegalArgumentException("--if can be used only with a single key");
+    if (!revision.parameters().isEmpty()) {
+      throw new IllegalArgumentException("--if and --epoch can be used only with a single key");
     }
     if (prefix != null && prefix.isEmpty()) {
       throw new IllegalArgumentException("the prefix is empty; --all deletes all keys");

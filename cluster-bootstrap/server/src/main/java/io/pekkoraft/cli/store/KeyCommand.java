@@ -6,7 +6,6 @@ import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cli.options.NodeOptions;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -60,11 +59,8 @@ abstract class KeyCommand extends Subcommand {
   }
 
   /** Returns the query string for the options that only maps support; empty if none is given. */
-  String conditions(@Nullable Long revision, @Nullable Duration timeToLive) {
-    List<String> parameters = new ArrayList<>();
-    if (revision != null) {
-      parameters.add("if=" + revision);
-    }
+  String conditions(RevisionOptions revision, @Nullable Duration timeToLive) {
+    List<String> parameters = revision.parameters();
     if (timeToLive != null) {
       parameters.add("ttl=" + Lock.parameter(timeToLive));
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -40,11 +41,7 @@ public final class PutCommand extends KeyCommand {
       description = "The value. Default: standard input.")
   @Nullable String value;
 
-  @Option(
-      names = "--if",
-      paramLabel = "REVISION",
-      description = "Write only if the key has this revision. 0 means that the key must not exist.")
-  @Nullable Long revision;
+  @Mixin RevisionOptions revision = new RevisionOptions();
 
   @Option(names = "--ttl", paramLabel = "TIME", description = "Delete the key after this time.")
   @Nullable Duration timeToLive;

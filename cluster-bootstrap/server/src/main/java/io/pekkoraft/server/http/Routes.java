@@ -131,10 +131,13 @@ final class Routes {
                 body -> structure(call, body));
     return List.of(
         read("/map/*/*", plain).parameters("consistency"),
-        write(PUT, "/map/*/*", withValue).parameters("if", "ttl").with(CONDITIONS).with(BODY),
-        write(DELETE, "/map/*/*", plain).parameters("if").with(CONDITIONS),
+        write(PUT, "/map/*/*", withValue)
+            .parameters("if", "epoch", "ttl")
+            .with(CONDITIONS)
+            .with(BODY),
+        write(DELETE, "/map/*/*", plain).parameters("if", "epoch").with(CONDITIONS),
         read("/map/*", plain).parameters("prefix", "after"),
-        write(POST, "/map/*", withStep).with(BODY),
+        write(POST, "/map/*", withStep).parameters("epoch").with(BODY),
         write(
                 DELETE,
                 "/map/*",

@@ -133,6 +133,27 @@ class HttpSemanticsTest {
   }
 
   @Test
+  void a_revision_from_before_a_restore_matches_no_value_with_the_same_revision() {
+    String before = header("curl -X PUT -d before /map/m/k", "Raft-Epoch");
+    node.structures().clear();
+    node.index = 0;
+    node.epoch = 42;
+    node.term = GroupIdentity.TERMS + 1;
+    curl.type("curl -X PUT -d after /map/m/k?if=0  # 204");
+    String step = "curl -d '{\"if\":[{\"key\":\"k\",\"revision\":1}],\"remove\":[\"k\"]}' /map/m";
+
+    for (String write :
+        List.of("curl -X PUT -d lost /map/m/k?if=1", "curl -X DELETE /map/m/k?if=1", step)) {
+      curl.type(write + "  # add epoch=2a");
+      curl.type(write + (write.equals(step) ? "?" : "&") + "epoch=" + before + "  # 412");
+    }
+
+    curl.type("curl /map/m/k  # 200 after");
+    assertThat(header("curl /map/m", "Raft-Epoch")).isEqualTo("2a");
+    curl.type(step + "?epoch=2a  # 200");
+  }
+
+  @Test
   void a_read_honours_if_match_and_if_none_match() {
     curl.type("curl -X PUT -d one /map/m/k");
     curl.type("curl -H 'If-None-Match: \"7\", W/\"1\"' /map/m/k  # 304");

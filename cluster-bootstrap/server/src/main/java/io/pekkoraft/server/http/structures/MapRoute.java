@@ -67,8 +67,9 @@ final class MapRoute {
   private CompletionStage<HttpResponse> write(
       StructureRequest asked, String key, Preconditions headers, EntityTags tags) {
     List<Condition> conditions = new ArrayList<>(headers.onWriteOf(key, tags));
+    long revision = asked.has("if") ? asked.number("if") : 0;
     if (asked.has("if")) {
-      conditions.add(Preconditions.revision(key, asked.number("if")));
+      conditions.add(Preconditions.revision(key, revision));
     }
     Change change =
         asked.is("PUT")
@@ -77,16 +78,21 @@ final class MapRoute {
                 asked.body().toArrayUnsafe(),
                 asked.has("ttl") ? asked.parameter("ttl", "") : null)
             : new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false);
-    return calls.update(
+    Command.Update update = new Command.Update(conditions, List.of(change));
+    return RevisionEpochs.guard(
         asked,
-        new Command.Update(conditions, List.of(change)),
-        (answer, index) -> {
-          HttpResponse done =
-              HttpResponse.create()
-                  .withStatus(StatusCodes.NO_CONTENT)
-                  .addHeader(Answers.index(Answers.RAFT_INDEX, index));
-          return asked.is("PUT") ? tags.addTo(done, index) : done;
-        });
+        revision != 0,
+        () ->
+            calls.update(
+                asked,
+                update,
+                (answer, index) -> {
+                  HttpResponse done =
+                      HttpResponse.create()
+                          .withStatus(StatusCodes.NO_CONTENT)
+                          .addHeader(Answers.index(Answers.RAFT_INDEX, index));
+                  return asked.is("PUT") ? tags.addTo(done, index) : done;
+                }));
   }
 
   static Change put(String key, byte[] value, @Nullable String timeToLive) {
@@ -100,10 +106,12 @@ final class MapRoute {
 
   CompletionStage<HttpResponse> map(StructureRequest asked, String prefix) {
     if (asked.is("POST")) {
-      return calls.update(
+      Command.Update step = StructureJson.step(prefix, asked.body());
+      return RevisionEpochs.guard(
           asked,
-          StructureJson.step(prefix, asked.body()),
-          (answer, index) -> StructureCalls.json("revision", index));
+          step.conditions().stream().anyMatch(condition -> condition.revision() != 0),
+          () ->
+              calls.update(asked, step, (answer, index) -> StructureCalls.json("revision", index)));
     }
     String after = asked.parameter("after", "");
     // Take the epoch before the read. If a restore happens in between, the cursor then has the

@@ -73,7 +73,8 @@ public final class StructuresRoute {
       if (key.isEmpty() || slash == 0 || slash == key.length() - 1) {
         throw new IllegalArgumentException("at /map/MAP/KEY, MAP and KEY must not be empty");
       }
-      return slash < 0 ? maps.map(asked, key + "/") : maps.key(asked, key);
+      return RevisionEpochs.withHeader(
+          asked, () -> slash < 0 ? maps.map(asked, key + "/") : maps.key(asked, key));
     } catch (RequestJson.TooLongException tooLong) {
       return StructureCalls.now(Problem.tooLarge(String.valueOf(tooLong.getMessage())));
     } catch (IllegalArgumentException malformed) {
