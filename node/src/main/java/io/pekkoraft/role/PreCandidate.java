@@ -177,11 +177,18 @@ public final class PreCandidate extends Role {
             .map(Member::id)
             .filter(id -> members.isVoter(id) && !granted.contains(id) && !refused.containsKey(id))
             .toList();
+    // The verdicts have no case for a copy, which the status and the refusals explain themselves.
+    Map<NodeId, VoteVerdict> explained = new TreeMap<>(refused);
+    explained
+        .entrySet()
+        .removeIf(
+            it ->
+                it.getValue() == VoteVerdict.HOLD_OFF && subsystems.copy.isOtherCopy(it.getKey()));
     return "an election needs a majority of the voters, and so far "
         + granted
         + " would vote for this member"
         + (VoteRule.permitsOwn(state()) ? "" : ", whose log lacks committed entries")
-        + VoteTexts.refusals(refused, node.self(), true)
+        + VoteTexts.refusals(explained, node.self(), true)
         + (silent.isEmpty() ? "" : "; check that " + silent + " can be reached (no answer yet)");
   }
 }

@@ -427,7 +427,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     if (subsystems.held.isOpen()) {
       subsystems.held.hold(requests);
     } else {
-      refuse(requests, new Outcome.NoLeader(reason));
+      String copies = leader() == null ? subsystems.copy.reason() : "";
+      refuse(requests, new Outcome.NoLeader(copies.isEmpty() ? reason : reason + "; " + copies));
     }
   }
 

@@ -139,6 +139,27 @@ class OlderCopyElectionTest {
   }
 
   @Test
+  void the_clients_of_both_members_learn_that_a_vote_is_withheld_for_a_copy() {
+    leader.crash();
+    restored.crash();
+    restored.disk().becomeCopyOfFiles();
+    restored.start();
+    simulation.elapse(SECOND.multipliedBy(5));
+
+    for (int i = 0; i < 20; i++) {
+      Operation atCopy = simulation.operations().propose(restored, 16, SECOND);
+      Operation atOther = simulation.operations().propose(absent, 16, SECOND);
+      simulation.elapse(SECOND.dividedBy(5));
+
+      assertThat(atCopy.outcome()).asString().contains("is a copy", "start [" + leader.id() + "]");
+      assertThat(atOther.outcome())
+          .asString()
+          .contains("the data directory of " + restored.id() + " is a copy")
+          .doesNotContain("has heard a leader");
+    }
+  }
+
+  @Test
   void copied_files_do_not_vote_a_second_time_in_a_term() {
     SimulatedDisk copy = restored.disk().copyOfFiles();
     simulation.elapse(SECOND);

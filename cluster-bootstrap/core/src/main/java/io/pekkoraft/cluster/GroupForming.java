@@ -14,6 +14,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.observe.GroupNames;
+import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -310,6 +311,10 @@ final class GroupForming implements RemoteAdmin.Forming {
   }
 
   private String silence(NodeId id, String address, boolean hasAnswered) {
+    String mismatch = hasAnswered ? "" : Transport.of(here.system()).describeMismatch(address);
+    if (!mismatch.isEmpty()) {
+      return "'%s' at %s %s".formatted(id, address, mismatch);
+    }
     return hasAnswered
         ? "the process at %s is not the member '%s' of the cluster '%s', or is still starting"
             .formatted(address, id, here.configuration().cluster())

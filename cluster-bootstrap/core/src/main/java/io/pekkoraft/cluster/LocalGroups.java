@@ -64,6 +64,7 @@ public final class LocalGroups {
         check == null ? CompletableFuture.completedFuture(Optional.empty()) : check.refusal();
     if (check != null) {
       var unused = check.gaveWay().thenAccept(this::giveWay);
+      check.onWait(reason -> members.values().forEach(member -> member.stillWaits(reason)));
     }
   }
 

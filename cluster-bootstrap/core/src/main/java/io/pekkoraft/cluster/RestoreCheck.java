@@ -6,6 +6,7 @@ import io.pekkoraft.cluster.RestoreRule.Answer;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.RestoreMark;
+import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.transport.PortProbe;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,7 @@ final class RestoreCheck {
   private final CompletableFuture<String> gaveWay = new CompletableFuture<>();
   private final RestoreRule rule = new RestoreRule();
 
+  private volatile Consumer<String> waitListener = reason -> {};
   private volatile boolean hasStartedMembers;
   private volatile boolean isJoined;
 
@@ -77,6 +80,11 @@ final class RestoreCheck {
    */
   CompletableFuture<Optional<String>> refusal() {
     return refusal;
+  }
+
+  /** Tells the listener in each round why the members still wait, on any thread. */
+  void onWait(Consumer<String> listener) {
+    waitListener = listener;
   }
 
   /** Returns a future with the reason why the members that have started must stop. */
@@ -161,17 +169,24 @@ final class RestoreCheck {
       }
       hasStartedMembers = true;
       refusal.complete(Optional.empty());
-    } else if (round % ROUNDS_PER_WARNING == ROUNDS_PER_WARNING / 4
-        && !rule.claimingData().isEmpty()) {
-      LOG.warn(
-          "this node was restored or recovered, and waits for {}, which have data of its groups"
-              + " but have not said which writes. To keep their writes, let them read their data"
-              + " and start their members. To go on with this node's data, stop them, rename their"
-              + " data directories, and let them join with empty ones. If several nodes were"
-              + " restored or recovered, they wait for each other: stop all but one, and empty the"
-              + " stopped ones in that way",
-          rule.claimingData());
+      return;
     }
+    List<String> claiming = rule.claimingData();
+    String reason = claiming.isEmpty() ? LocalMember.ASKS_AFTER_RESTORE : waitsFor(claiming);
+    waitListener.accept(reason);
+    if (round % ROUNDS_PER_WARNING == ROUNDS_PER_WARNING / 4 && !claiming.isEmpty()) {
+      LOG.warn("{}", reason);
+    }
+  }
+
+  private static String waitsFor(List<String> claiming) {
+    return "this node was restored or recovered, and waits for "
+        + claiming
+        + ", which have data of its groups but have not said which writes. To keep their writes,"
+        + " let them read their data and start their members. To go on with this node's data, stop"
+        + " them, rename their data directories, and let them join with empty ones. If several"
+        + " nodes were restored or recovered, they wait for each other: stop all but one, and"
+        + " empty the stopped ones in that way";
   }
 
   private void giveWay(String finding) {

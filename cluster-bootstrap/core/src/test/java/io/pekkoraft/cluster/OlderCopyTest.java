@@ -62,7 +62,7 @@ class OlderCopyTest {
           () ->
               status(c).leader() != null
                   || (status(b).reason().contains("start [a]")
-                      && status(c).reason().contains("b would not vote for c")));
+                      && status(c).reason().contains("the data directory of b is a copy")));
 
       assertThat(status(c).leader()).isNull();
       RaftHealth health = PekkoRaft.get(systems.running("b")).health().toCompletableFuture().join();

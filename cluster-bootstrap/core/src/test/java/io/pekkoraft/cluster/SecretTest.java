@@ -201,6 +201,22 @@ class SecretTest {
   }
 
   @Test
+  void forming_names_the_founder_that_has_a_wrong_secret() throws Exception {
+    String waits = "pekko-raft.node.join = true\n";
+    try (Systems systems = new Systems(temp, "a", "b")) {
+      start(systems, "b", waits + with(NEW, "refuse"));
+      start(systems, "a", waits + with(OLD, "refuse"));
+      String cause = address(systems, "b") + " has another secret";
+      Systems.await(cause, () -> log.stream().anyMatch(line -> line.startsWith(cause)));
+
+      assertThat(PekkoRaft.get(systems.running("a")).form(Duration.ofSeconds(2)))
+          .failsWithin(Duration.ofSeconds(20))
+          .withThrowableThat()
+          .withMessageContaining("'b' at " + cause);
+    }
+  }
+
+  @Test
   void a_member_or_client_that_would_be_open_is_refused_before_it_touches_data() {
     try (Systems systems = new Systems(temp, "a")) {
       ActorSystem<?> system = systems.start("a", "pekko-raft.lane.bind-host = 0.0.0.0");

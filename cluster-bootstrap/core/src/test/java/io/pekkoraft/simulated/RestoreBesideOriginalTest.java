@@ -67,6 +67,25 @@ class RestoreBesideOriginalTest {
   }
 
   @Test
+  void two_restored_nodes_say_in_their_status_how_to_end_their_wait_for_each_other() {
+    try (Tallies tallies = new Tallies(kit -> kit)) {
+      ApplicationCluster cluster = tallies.cluster;
+      assertThat(count(add(tallies, tallies.client()))).isEqualTo(1);
+      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
+      List.of("a", "b", "c").forEach(cluster::crash);
+      List.of("a", "b").forEach(node -> backup.restoreWithCheckAt(node, node));
+      List.of("a", "b").forEach(cluster::start);
+      cluster.elapse(Duration.ofSeconds(10));
+
+      assertThat(tallies.member("a").whyNotStarted()).contains(at("b"), "stop all but one");
+      assertThat(tallies.member("b").whyNotStarted()).contains(at("a"), "stop all but one");
+
+      cluster.crash("b");
+      cluster.await("a starts", Duration.ofSeconds(80), () -> tallies.member("a").epoch() != 0);
+    }
+  }
+
+  @Test
   void a_restored_group_that_is_awake_stops_the_old_members() {
     assertStopsOldMembers("off");
   }

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CopiedDisk {
   /**
-   * The number of election timeouts for which a candidate accepts votes. No round of an election
-   * is longer, unless its timer is late.
+   * The number of election timeouts for which a candidate accepts votes. No round of an election is
+   * longer, unless its timer is late.
    */
   public static final int ELECTION_TIMEOUTS = 16;
 
@@ -70,6 +72,9 @@ public final class CopiedDisk {
 
   /** The term of each voter's first reply. A later term has begun after this member's start. */
   private final Map<NodeId, Long> terms = new TreeMap<>();
+
+  /** When each peer last asked for the end of this log, which only a member in doubt does. */
+  private final Map<NodeId, Long> askedNanos = new TreeMap<>();
 
   private boolean isInDoubt;
 
@@ -187,6 +192,7 @@ public final class CopiedDisk {
 
   public void onLogEnd(NodeId from, LogEndReport end) {
     if (!end.isReply()) {
+      askedNanos.put(from, node.monotonicNanos());
       node.send(from, ownEnd(true));
     } else if (isInDoubt) {
       ends.put(from, end);
@@ -220,8 +226,35 @@ public final class CopiedDisk {
     }
   }
 
-  /** Explains why this voter withholds its vote. Returns an empty string if it does not. */
+  /** Returns whether another voter was in doubt within the time that an election can take. */
+  public boolean isOtherCopy(NodeId peer) {
+    Long asked = askedNanos.get(peer);
+    return asked != null
+        && node.state().configuration().isVoter(peer)
+        && node.monotonicNanos() - asked
+            < ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
+  }
+
+  /** Explains which votes are withheld for copies. Returns an empty string if none is. */
   public String reason() {
+    if (!isInDoubt && askedNanos.isEmpty()) {
+      return "";
+    }
+    Stream<String> others =
+        askedNanos.keySet().stream()
+            .filter(this::isOtherCopy)
+            .map(
+                peer ->
+                    "the data directory of "
+                        + peer
+                        + " is a copy, so it votes only when all other voters answer: see its"
+                        + " status");
+    return Stream.concat(Stream.of(ownReason()), others)
+        .filter(text -> !text.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
+
+  private String ownReason() {
     if (!isInDoubt || !node.state().configuration().isVoter(node.self())) {
       return "";
     }

@@ -57,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  * has lost its data.
  */
 public final class LocalMember extends MemberRequests {
+  public static final String ASKS_AFTER_RESTORE =
+      "this node was restored or recovered, and first asks whether its groups still run elsewhere";
+
   /** The time within which all processes are expected to start. Longer waits cause a warning. */
   private static final Duration ALL_START_WITHIN = Duration.ofSeconds(10);
 
@@ -130,14 +133,17 @@ public final class LocalMember extends MemberRequests {
     return member;
   }
 
+  /** Sets the status of a member that may not contact other nodes yet, after a restore. */
+  public void stillWaits(String reason) {
+    lifecycle.stillForming(reason);
+  }
+
   private void formAfter(CompletableFuture<Optional<String>> refusal) {
     if (refusal.isDone()) {
       refusal.getNow(Optional.empty()).ifPresentOrElse(handler::refused, this::form);
       return;
     }
-    lifecycle.stillForming(
-        "this node was restored or recovered, and first asks whether its groups still run"
-            + " elsewhere. If this lasts, the log names the nodes that it waits for");
+    stillWaits(ASKS_AFTER_RESTORE);
     var unused =
         refusal
             .thenRun(() -> lifecycle.unlessStopped(() -> formAfter(refusal)))
