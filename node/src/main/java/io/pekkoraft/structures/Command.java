@@ -1,6 +1,8 @@
 package io.pekkoraft.structures;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 
 /** A command for {@link Structures}. */
@@ -11,6 +13,11 @@ public sealed interface Command {
   record Update(List<Condition> conditions, List<Change> changes) implements Command {
     /** An empty update, used as a session keep-alive. */
     static final Update NOTHING = new Update(List.of(), List.of());
+
+    /** Returns the keys on which this update has a condition. */
+    Set<String> testedKeys() {
+      return conditions.stream().map(Condition::key).collect(Collectors.toSet());
+    }
   }
 
   /**
@@ -65,7 +72,8 @@ public sealed interface Command {
    *
    * @param value the new value, for {@code PUT}
    * @param delta the amount to add, for {@code ADD}
-   * @param timeToLiveNanos the time to live, for {@code PUT} and {@code RENEW}; 0 for no expiry
+   * @param timeToLiveNanos the time to live, for {@code PUT} and {@code RENEW}; 0 for no expiry,
+   *     but see {@link Rules#keepsLifetimes}
    * @param ofSession for {@code PUT}, whether the key is removed when the sender's session ends
    */
   @SuppressWarnings("ArrayRecordComponent") // these records are never compared

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -83,12 +84,13 @@ final class Entries {
           asked.conditions(), rules.answersWithValues(asked.conditions().size(), session));
     }
     List<Entry> after = new ArrayList<>();
+    Set<String> kept = rules.keepsLifetimes() ? asked.testedKeys() : Set.of();
     long more = 0;
     for (Change change : asked.changes()) {
       Entry before = entries.get(change.key());
       Entry next;
       try {
-        next = after(change, before, index, nowNanos, session);
+        next = after(change, before, kept.contains(change.key()), index, nowNanos, session);
       } catch (IllegalArgumentException wrong) {
         return Answer.refused(String.valueOf(wrong.getMessage()));
       }
@@ -142,12 +144,23 @@ final class Entries {
   }
 
   private static @Nullable Entry after(
-      Change change, @Nullable Entry before, long index, long nowNanos, long session) {
+      Change change,
+      @Nullable Entry before,
+      boolean mayKeepLifetime,
+      long index,
+      long nowNanos,
+      long session) {
     long end = ExpiryIndex.after(nowNanos, change.timeToLiveNanos());
     return switch (change.kind()) {
       case PUT -> {
         if (change.ofSession() && session == 0) {
           throw new IllegalArgumentException("it comes by no session that it could end with");
+        }
+        if (mayKeepLifetime
+            && before != null
+            && !change.ofSession()
+            && change.timeToLiveNanos() == 0) {
+          yield new Entry(change.value(), index, before.session, before.endNanos);
         }
         yield new Entry(change.value(), index, change.ofSession() ? session : 0, end);
       }

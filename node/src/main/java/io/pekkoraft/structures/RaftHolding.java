@@ -50,6 +50,13 @@ public final class RaftHolding {
   /** Completes when all application code that uses the grant or handles its loss has returned. */
   private CompletableFuture<?> use = work;
 
+  /** Completes a release whose command has found the grant changed. */
+  interface Sequel {
+    CompletionStage<TypedOutcome<Answer>> after(TypedOutcome<Answer> released, long deadlineNanos);
+  }
+
+  private volatile Sequel sequel = (released, any) -> CompletableFuture.completedFuture(released);
+
   RaftHolding(RaftStructures structures, SessionLease lease, Command release, long token) {
     this.structures = structures;
     this.lease = lease;
@@ -134,6 +141,11 @@ public final class RaftHolding {
     var unused = over.thenRun(task);
   }
 
+  /** Sets the step that follows the answer to each release. */
+  void afterRelease(Sequel step) {
+    sequel = step;
+  }
+
   /** Runs an internal task if the grant is released before it is lost. */
   void whenReleased(Runnable task) {
     var unused = givenBack.thenRun(task);
@@ -198,18 +210,22 @@ public final class RaftHolding {
     if (over.complete(Done.done())) {
       givenBack.complete(Done.done());
     }
+    long deadlineNanos = structures.deadlineNanos(timeout);
     CompletionStage<TypedOutcome<Done>> released =
         lease
             .propose(Layout.command(release), timeout)
-            .thenApply(
+            .thenCompose(
                 outcome -> {
                   if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // its end freed the grant
-                    return new TypedOutcome.Answered<>(0, Done.done());
+                    return CompletableFuture.completedFuture(
+                        new TypedOutcome.Answered<>(0, Done.done()));
                   }
                   if (!(outcome instanceof Outcome.Committed)) {
                     lease.giveBack(release);
                   }
-                  return RaftStructures.map(structures.result(outcome), answer -> Done.done());
+                  return sequel
+                      .after(structures.result(outcome), deadlineNanos)
+                      .thenApply(last -> last.map(answer -> Done.done()));
                 });
     releaseCalled.complete(Done.done());
     return released.toCompletableFuture().copy(); // cancelling the original would skip the retry

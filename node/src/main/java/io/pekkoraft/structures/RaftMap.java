@@ -14,8 +14,10 @@ import io.pekkoraft.structures.Command.Update;
 import io.pekkoraft.values.UnchangedValues;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -194,7 +196,8 @@ public final class RaftMap<V> {
    * Atomically replaces a value with the result of applying a function to it, like {@link
    * java.util.Map#compute}. The function runs in this process. If another request changes the key
    * before the result is stored, the function is called again with the newer value. That repeats
-   * until the result is stored or the timeout expires. The new value has no time to live.
+   * until the result is stored or the timeout expires. The key keeps its lifetime: it still
+   * expires, or ends with its session.
    *
    * @param change is given null if the key is absent, and returns null to remove the key. It may be
    *     called several times, on any thread. If it throws, nothing is changed and the stage fails
@@ -242,13 +245,15 @@ public final class RaftMap<V> {
    * announce themselves.
    *
    * <p>If another process has registered the key, this call waits until that process has released
-   * or lost it, and is {@code Rejected} if the timeout ends first. The key of a crashed process
-   * lasts for its session's time to live, so a restarted process needs a longer timeout than that.
-   * If the key exists but no other process has registered it, its value is replaced without
-   * waiting. You can cancel the wait in the same way as the wait for a {@link RaftLock}.
+   * it or its session has ended, and is {@code Rejected} if the timeout ends first. The key of a
+   * crashed process lasts for its session's time to live, so a restarted process needs a longer
+   * timeout than that. If the key exists but no other process has registered it, its value is
+   * replaced without waiting. You can cancel the wait in the same way as the wait for a {@link
+   * RaftLock}.
    *
    * @return the holding, whose release removes the key. The holding is {@linkplain RaftHolding#lost
-   *     lost} when the session ends, and also when any client changes or removes the key
+   *     lost} when the session ends, and also when any client changes or removes the key. After an
+   *     {@link #update}, the key still ends with the release or the session
    */
   public CompletionStage<TypedOutcome<RaftHolding>> register(String key, V value) {
     return register(key, value, defaultTimeout);
@@ -509,6 +514,9 @@ public final class RaftMap<V> {
     private final List<Condition> conditions = new ArrayList<>();
     private final List<Change> changes = new ArrayList<>();
 
+    /** The keys whose put has asked for no expiry. */
+    private final Set<String> permanent = new HashSet<>();
+
     /** The outcome of the whole step if one of its values could not be written. */
     private @Nullable Outcome unwritable;
 
@@ -559,9 +567,13 @@ public final class RaftMap<V> {
       return written.answer();
     }
 
-    /** Stores a value without a time to live. */
+    /**
+     * Stores a value. If this step has a condition on the key, the key keeps its lifetime: it still
+     * expires, or ends with its session. Otherwise it stays until it is removed.
+     */
     public Step<V> put(String key, V value) {
-      return put(key, value, Duration.ZERO);
+      changes.add(map.change(Change.Kind.PUT, key, bytes(value), Duration.ZERO));
+      return this;
     }
 
     /**
@@ -572,6 +584,9 @@ public final class RaftMap<V> {
      */
     public Step<V> put(String key, V value, Duration timeToLive) {
       changes.add(map.change(Change.Kind.PUT, key, bytes(value), timeToLive));
+      if (timeToLive.isZero()) {
+        permanent.add(map.keyOf(key));
+      }
       return this;
     }
 
@@ -611,8 +626,16 @@ public final class RaftMap<V> {
       return unwritable != null ? refused(unwritable) : map.structures.ask(command(), timeout);
     }
 
+    /** A tested key would keep its lifetime, so "never" is sent as the longest time to live. */
     private Update command() {
-      return new Update(List.copyOf(conditions), List.copyOf(changes));
+      Set<String> tested = new Update(conditions, changes).testedKeys();
+      List<Change> sent = new ArrayList<>(changes);
+      sent.replaceAll(
+          put ->
+              permanent.contains(put.key()) && tested.contains(put.key())
+                  ? new Change(put.kind(), put.key(), put.value(), 0, LONGEST.toNanos(), false)
+                  : put);
+      return new Update(List.copyOf(conditions), List.copyOf(sent));
     }
   }
 }

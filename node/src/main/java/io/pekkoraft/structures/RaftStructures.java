@@ -18,10 +18,12 @@ import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.RequestTimeout;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -81,6 +83,7 @@ public final class RaftStructures implements AutoCloseable {
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
   private final Holdings holdings = new Holdings();
+  private final Map<String, Registration> registrations = new ConcurrentHashMap<>();
   private final EarlierHolders earlierHolders = new EarlierHolders();
   private @Nullable SessionLease lease;
   private boolean isClosed;
@@ -481,6 +484,11 @@ public final class RaftStructures implements AutoCloseable {
   /** See {@link ChangeFeed#look(Query, long)}. */
   CompletionStage<TypedOutcome<Answer>> look(Query query, long notBefore) {
     return feed.look(query, notBefore);
+  }
+
+  /** Returns the newest registration of each key that this process may still have to remove. */
+  Map<String, Registration> registrations() {
+    return registrations;
   }
 
   ChangeFeed feed() {

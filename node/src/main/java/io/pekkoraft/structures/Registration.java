@@ -33,6 +33,7 @@ final class Registration {
    */
   private volatile long takenIndex;
 
+  private volatile boolean isHeld;
   private volatile long session;
   private volatile long sessionEpoch;
   private volatile Outcome atDeadline;
@@ -48,7 +49,9 @@ final class Registration {
   }
 
   CompletionStage<TypedOutcome<RaftHolding>> begin() {
+    structures.registrations().put(key, this);
     CompletionStage<TypedOutcome<RaftHolding>> stage = request.begin(timeout, () -> atDeadline);
+    request.whenOver(() -> forgetUnless(isHeld));
     var unused =
         put(0)
             .thenAccept(
@@ -181,13 +184,61 @@ final class Registration {
   private void hold(SessionLease lease, long revision) {
     RaftHolding holding = new RaftHolding(structures, lease, removal(revision), revision);
     ReadLoop guard = new ReadLoop(() -> loseIfChanged(holding));
+    isHeld = true;
     holding.whenOver(guard::end);
+    holding.whenOver(() -> forgetUnless(!lease.isOver()));
+    holding.afterRelease(
+        (released, deadline) -> removeIfUpdated(lease, holding, released, deadline));
     request.grant(
         revision,
         holding,
         new Outcome.Indeterminate(
             "the key was registered, but the session of this process may have ended since"));
     structures.follow(guard, key);
+  }
+
+  private void forgetUnless(boolean mayOwnKey) {
+    if (!mayOwnKey) {
+      structures.registrations().remove(key, this);
+    }
+  }
+
+  /**
+   * Completes a release that has found another revision. If only the value was changed, the key
+   * still belongs to this session, and would keep other processes from registering it.
+   */
+  private CompletionStage<TypedOutcome<Answer>> removeIfUpdated(
+      SessionLease lease, RaftHolding holding, TypedOutcome<Answer> released, long deadline) {
+    if (!(released instanceof TypedOutcome.Answered<Answer> done)) {
+      return CompletableFuture.completedFuture(released);
+    }
+    if (done.answer().status() != Status.NOT_MET || revision(done) == 0) {
+      forgetUnless(false);
+      return CompletableFuture.completedFuture(released);
+    }
+    return structures
+        .ask(new Query(Query.Kind.ENTRY, key, "", 0), structures.until(deadline))
+        .thenCompose(read -> removeIfOwn(lease, read, deadline))
+        .thenCompose(
+            removed -> {
+              if (!removed.isAnswered() && !lease.isOver()) {
+                structures.schedule(HoldingRequest.ASK_AGAIN_AFTER, holding::abandon);
+              }
+              return removeIfUpdated(lease, holding, removed, deadline);
+            });
+  }
+
+  /** A newer registration in this process has the same session, and must keep its key. */
+  private CompletionStage<TypedOutcome<Answer>> removeIfOwn(
+      SessionLease lease, TypedOutcome<Answer> read, long deadline) {
+    if (read instanceof TypedOutcome.Answered<Answer> entry
+        && entry.answer().numbers().contains(lease.sessionId())
+        && equals(structures.registrations().get(key))) {
+      return lease
+          .propose(Layout.command(removal(revision(entry))), structures.until(deadline))
+          .thenApply(structures::result);
+    }
+    return CompletableFuture.completedFuture(read);
   }
 
   /** The returned stage yields true if the key must be read again immediately. */

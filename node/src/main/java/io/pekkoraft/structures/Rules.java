@@ -6,7 +6,7 @@ package io.pekkoraft.structures;
  * the entry was written.
  */
 record Rules(int version) {
-  static final int NEWEST = 2;
+  static final int NEWEST = 3;
 
   /**
    * Returns whether the answer to an update whose conditions failed includes the values of the
@@ -38,5 +38,13 @@ record Rules(int version) {
   /** Whether a release can name the token of its grant. */
   boolean releasesByToken() {
     return version >= 2;
+  }
+
+  /**
+   * Whether a put that names no lifetime keeps the key's session and expiry time, if its update has
+   * a condition on that key. Such a put changes a value, whereas a plain one replaces the key.
+   */
+  boolean keepsLifetimes() {
+    return version >= 3;
   }
 }

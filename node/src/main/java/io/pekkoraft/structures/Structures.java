@@ -120,11 +120,11 @@ public final class Structures implements StateMachine, LeavesArraysAlone {
    * Sets the version of the rules by which commands are applied. Version 2 differs from version 1
    * in four ways: the number of permits is fixed while a lock has holders, a repeated request for a
    * lock never shortens the grant, a release can name the fencing token of its grant, and answers
-   * are smaller.
+   * are smaller. In version 3, a write with a condition on its key keeps the key's lifetime.
    *
-   * <p>If your state machine contains this one, switch to version 2 as follows. Raise your own
-   * newest version by one, say to 5, and call {@code structures.useVersion(version >= 5 ? 2 : 1)}
-   * from your own {@code useVersion}. Your existing versions must keep mapping to 1. Otherwise old
+   * <p>If your state machine contains this one, switch to version 3 as follows. Raise your own
+   * newest version by one, say to 5, and call {@code structures.useVersion(version >= 5 ? 3 : 1)}
+   * from your own {@code useVersion}. Your existing versions must keep their mapping. Otherwise old
    * log entries would be replayed under different rules.
    */
   @Override

@@ -31,6 +31,7 @@ public final class ServerState implements StateMachine, SessionUsage, LeavesArra
 
   private static final int STRUCTURES_VERSION = 2;
   private static final int DELETES_MANY_VERSION = 3;
+  private static final int LIFETIMES_VERSION = 4;
 
   /** The heap overhead of one item of a decoded answer. */
   private static final int ITEM_BYTES = 100;
@@ -98,17 +99,21 @@ public final class ServerState implements StateMachine, SessionUsage, LeavesArra
 
   /**
    * Returns the newest version of this state machine. Version 2 activates version 2 of {@link
-   * Structures}. Version 3 adds {@link KeyValueCommand.Deletes} and {@link PrefixDeletion}.
+   * Structures}. Version 3 adds {@link KeyValueCommand.Deletes} and {@link PrefixDeletion}. Version
+   * 4 activates version 3 of the structures.
    */
   @Override
   public int newestVersion() {
-    return DELETES_MANY_VERSION;
+    return LIFETIMES_VERSION;
   }
 
   @Override
   public void useVersion(int inForce) {
     version = inForce;
-    structures.useVersion(Math.min(inForce, STRUCTURES_VERSION));
+    structures.useVersion(
+        inForce >= LIFETIMES_VERSION
+            ? STRUCTURES_VERSION + 1
+            : Math.min(inForce, STRUCTURES_VERSION));
   }
 
   @Override

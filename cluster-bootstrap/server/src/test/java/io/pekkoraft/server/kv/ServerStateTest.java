@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerStateTest {
   private record Now(long index) implements CommandContext {
@@ -65,6 +67,21 @@ class ServerStateTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     state.writeSnapshot(out);
     return out.toByteArray();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, false", "4, true"})
+  void a_conditional_put_keeps_the_expiry_only_from_version_4_on(int version, boolean keeps) {
+    ServerState state = new ServerState();
+    state.useVersion(version);
+    Change expiring = new Change(Change.Kind.PUT, "m/a", new byte[1], 0, Long.MAX_VALUE / 4, false);
+    state.apply(new Now(1), Layout.command(new Command.Update(List.of(), List.of(expiring))));
+    long withExpiry = state.bytes();
+
+    var unchanged = new Command.Condition("m/a", Command.Condition.Test.REVISION, 1, new byte[0]);
+    Change put = new Change(Change.Kind.PUT, "m/a", new byte[1], 0, 0, false);
+    state.apply(new Now(2), Layout.command(new Command.Update(List.of(unchanged), List.of(put))));
+    assertThat(state.bytes() == withExpiry).as("the expiry still takes room").isEqualTo(keeps);
   }
 
   /** Writes one large value to the store and one to a map, and returns weak references to both. */
