@@ -46,8 +46,8 @@ public interface CommandContext {
    *
    * @param name the name of the timer, at most 255 bytes in UTF-8
    * @throws IllegalArgumentException if the name is too long
-   * @throws IllegalStateException if 100,000 timers are running. Catch the exception and answer the
-   *     command with an error, or use one timer for many deadlines
+   * @throws IllegalStateException if 100,000 timers are running. You may catch it, as described for
+   *     {@link #effect}
    */
   void startTimer(String name, Duration after);
 
@@ -60,7 +60,9 @@ public interface CommandContext {
    *
    * @param content a description of the effect, in a format of your choice
    * @throws IllegalStateException if the pending effects have reached their limit of 10,000 effects
-   *     or 16 MiB. Catch the exception and answer the command with an error
+   *     or 16 MiB. Catch it if you want to refuse the command. If it escapes from the state
+   *     machine, each member applies its log again from its last snapshot, and the group has no
+   *     limits on effects and timers from then on
    */
   void effect(byte[] content);
 

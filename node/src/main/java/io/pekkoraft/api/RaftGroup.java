@@ -6,6 +6,7 @@ import io.pekkoraft.log.NodeId;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -113,6 +114,26 @@ public interface RaftGroup extends RaftClient {
   default CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
     return CompletableFuture.completedFuture(
         new Outcome.Rejected(getClass().getName() + " cannot skip commands"));
+  }
+
+  /**
+   * Returns the effects that wait to be carried out, as far as this member has applied the log.
+   * Only the leader knows how their attempts have ended. The call does not block.
+   */
+  default WaitingEffects waitingEffects() {
+    return new WaitingEffects(0, List.of());
+  }
+
+  /**
+   * Removes a waiting effect on all members, so that it is not tried again. An attempt that has
+   * already begun may still succeed. The state machine is not told.
+   *
+   * @param id the {@link Effect#id}, as {@link #waitingEffects} lists it
+   * @return the same as {@link #propose}. The outcome is {@code Rejected} if no such effect waits
+   */
+  default CompletionStage<Outcome> giveUpEffect(String id, Duration timeout) {
+    return CompletableFuture.completedFuture(
+        new Outcome.Rejected(getClass().getName() + " cannot give effects up"));
   }
 
   /**

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *     readiness also shows that the member has caught up and votes again, so a rolling restart may
  *     go on to the next member. The two seconds are a limit on {@link RaftStatus#age}
  * @param reason why the member is not ready. For a ready member it is usually empty, but it can
- *     report that the log is filling up because snapshots are failing, or that some requests to the
- *     replicated journal fail
+ *     report that the log is filling up because snapshots are failing, that effects wait, or that
+ *     some requests to the replicated journal fail
  */
 @StableApi
 public record RaftHealth(boolean alive, boolean ready, String reason) {
@@ -33,7 +33,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
     if (why != null) {
       return new RaftHealth(status.role() != RaftStatus.Role.FAILED, false, why);
     }
-    return StatusPhrases.cannotWriteSnapshots(status)
+    return StatusPhrases.cannotWriteSnapshots(status) || StatusPhrases.hasOldEffects(status)
         ? new RaftHealth(true, true, status.reason())
         : GOOD;
   }

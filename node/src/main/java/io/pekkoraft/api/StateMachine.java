@@ -143,7 +143,9 @@ public interface StateMachine {
   /**
    * Performs a side effect that was requested with {@link CommandContext#effect}. Only the leader
    * calls this method, after it has applied the entry. It repeats the call if the method throws or
-   * the stage fails. Effects are started in order, and up to 64 run at the same time.
+   * the stage fails. Effects are started in order, and up to 64 run at the same time. An attempt no
+   * longer counts when it has failed or has run for ten seconds. For some seconds after that, up to
+   * 64 of the newest effects may also overtake those that wait for their turn.
    *
    * <p>A new leader repeats every effect that the log does not record as done. An effect may
    * therefore be carried out more than once; use {@link Effect#id} to detect duplicates.

@@ -231,6 +231,11 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
+  public String effectTrouble() {
+    return stateMachine.effectTrouble();
+  }
+
+  @Override
   public KeyRoom keyRoom() {
     return stateMachine.keyRoom();
   }

@@ -103,15 +103,18 @@ record ApplicationMachine(
   public CompletionStage<?> carryOut(Effect effect) {
     Effect copy =
         new Effect(effect.index(), effect.number(), copied(effect.content()), effect.origin());
-    CompletionStage<?> done =
-        UserCode.<CompletionStage<?>>call(
-            () -> stateMachine.carryOut(copy), CompletableFuture::failedFuture);
-    return done.whenComplete(
-        (result, failure) -> {
-          if (failure != null) {
-            LOG.warn("effect {} failed, and will be tried again", effect.id(), failure);
-          }
-        });
+    return UserCode.<CompletionStage<?>>call(
+        () -> stateMachine.carryOut(copy), CompletableFuture::failedFuture);
+  }
+
+  /** Warns once for each effect, because thousands may fail every few seconds. */
+  @Override
+  public void effectFailed(Effect effect, Throwable cause, boolean isFirst) {
+    if (isFirst) {
+      LOG.warn("effect {} failed, and will be tried again", effect.id(), cause);
+    } else {
+      LOG.debug("effect {} failed again", effect.id(), cause);
+    }
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochBinding;
@@ -23,6 +24,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.EffectWatch;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.HoldWrites;
@@ -91,6 +93,7 @@ final class LocalRaftGroup implements HostedMember {
   private final Listeners listeners;
   private final OrderedStop stop;
   private final AddressBook book;
+  private final EffectWatch effects;
   private final Backups backups;
 
   /**
@@ -108,7 +111,9 @@ final class LocalRaftGroup implements HostedMember {
       Listeners listeners,
       OrderedStop stop,
       AddressBook book,
+      EffectWatch effects,
       Backups backups) {
+    this.effects = effects;
     this.book = book;
     this.backups = backups;
     this.system = system;
@@ -180,6 +185,20 @@ final class LocalRaftGroup implements HostedMember {
   public CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
     return completions.handOver(
         requestQueue.submitSkip(new SkippedEntry(index, chainHash), timeout));
+  }
+
+  @Override
+  public WaitingEffects waitingEffects() {
+    return effects.waiting();
+  }
+
+  @Override
+  public CompletionStage<Outcome> giveUpEffect(String id, Duration timeout) {
+    SessionRequest removal = effects.removal(Objects.requireNonNull(id, "id")).orElse(null);
+    return removal == null
+        ? CompletableFuture.completedFuture(
+            new Outcome.Rejected("no effect with this id waits at this member"))
+        : completions.handOver(retries.submitOnce(removal, timeout, EpochBinding.NONE));
   }
 
   @Override

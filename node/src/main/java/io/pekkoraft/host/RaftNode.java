@@ -15,6 +15,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.EffectWatch;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
@@ -170,6 +171,7 @@ public final class RaftNode {
                 AbsenceLog.of(system).observer(settings.group().group(), settings.self())),
             NodeObservers.both(observer, listeners));
     MemberCleanup cleanup = new MemberCleanup(system, requestQueue, files);
+    EffectWatch effects = new EffectWatch(time::monotonicNanos);
     SenderCheck members = new SenderCheck(system, book, actorName(settings.group()));
     try {
       SleepPermission sleep = new SleepPermission(system, settings);
@@ -184,6 +186,7 @@ public final class RaftNode {
                       files,
                       cleanup,
                       recorder,
+                      effects,
                       sleep,
                       NodeObservers.both(kept, all)),
                   actorName(settings.group()),
@@ -223,6 +226,7 @@ public final class RaftNode {
           listeners,
           new OrderedStop(system, requestQueue, cleanup.ended()),
           book,
+          effects,
           new Backups(system, settings.group(), files));
     } catch (RuntimeException | Error failed) {
       cleanup.startFailed();
@@ -270,6 +274,7 @@ public final class RaftNode {
       SnapshotFiles files,
       MemberCleanup cleanup,
       FlightRecorder recorder,
+      EffectWatch effects,
       SleepPermission sleep,
       NodeObserver observer) {
     return Behaviors.setup(
@@ -285,6 +290,7 @@ public final class RaftNode {
                         files,
                         cleanup,
                         recorder,
+                        effects,
                         sleep,
                         observer)));
   }
@@ -298,6 +304,7 @@ public final class RaftNode {
       SnapshotFiles files,
       MemberCleanup cleanup,
       FlightRecorder recorder,
+      EffectWatch effects,
       SleepPermission sleep,
       NodeObserver observer) {
     ActorRef<NodeCommand> self = context.getSelf();
@@ -308,7 +315,7 @@ public final class RaftNode {
     Applier applier =
         settings.witness()
             ? StateMachineActor.witness(settings.group())
-            : StateMachineActor.applier(settings, files, pace);
+            : StateMachineActor.applier(settings, files, pace, effects);
     AtomicInteger unfinished = new AtomicInteger();
     var stateMachine =
         context.spawn(

@@ -7,6 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.BackgroundReads;
+import io.pekkoraft.machine.EffectWatch;
 import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
@@ -228,13 +229,15 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
                     }));
   }
 
-  static Applier applier(RaftNodeSettings settings, SnapshotFiles files, SnapshotPace pace) {
+  static Applier applier(
+      RaftNodeSettings settings, SnapshotFiles files, SnapshotPace pace, EffectWatch effects) {
     StateMachine machine = settings.stateMachine();
     return new Applier(
         new ApplicationMachine(
             machine, machine.newestVersion(), pace, settings.group(), settings.gate()),
         new Files(files, pace),
-        settings.group());
+        settings.group(),
+        effects);
   }
 
   /** Creates the applier of a witness, which has no state. */

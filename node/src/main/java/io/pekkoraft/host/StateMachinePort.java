@@ -122,6 +122,10 @@ final class StateMachinePort {
     return applier.keyRoom();
   }
 
+  String effectTrouble() {
+    return applier.effects().trouble();
+  }
+
   VerdictInStore verdictInStore() {
     return applier.verdictInStore();
   }

@@ -59,6 +59,11 @@ public final class Applier {
 
   private final VerdictInStore verdictInStore = new VerdictInStore();
 
+  private final EffectWatch effects;
+
+  /** The entry at which a table's refusal has escaped, or 0; see {@link TableLimits}. */
+  private long fullTableIndex;
+
   private EffectRunner effectRunner = new EffectRunner();
   private ProtocolState own = new ProtocolState();
   private volatile KeyRoom keyRoom = KeyRoom.UNUSED;
@@ -72,7 +77,14 @@ public final class Applier {
   private @Nullable String stopped;
   private @Nullable StateLostException reportedDamage;
 
+  /** Creates an applier for a state machine that requests no effects. */
   public Applier(MachineAdapter machine, SnapshotFileAccess files, GroupIdentity group) {
+    this(machine, files, group, new EffectWatch(() -> 0));
+  }
+
+  public Applier(
+      MachineAdapter machine, SnapshotFileAccess files, GroupIdentity group, EffectWatch effects) {
+    this.effects = effects;
     this.machine = machine;
     this.files = files;
     this.writing = new StateWriting(machine, files);
@@ -127,6 +139,11 @@ public final class Applier {
         : known;
   }
 
+  /** Thread-safe. */
+  public EffectWatch effects() {
+    return effects;
+  }
+
   /** The newest version that the state machine knows. */
   public int version() {
     return machine.version();
@@ -175,6 +192,7 @@ public final class Applier {
       boolean isSession = entry.kind() == LogEntry.Kind.SESSION && !entry.lacksPayload();
       if (stopped == null && (isSession || (entry.kind() == LogEntry.Kind.COMMAND && !isSkipped))) {
         try {
+          own.limits().beginEntry(entry.index() == fullTableIndex);
           if (isSession) {
             ofSession = own.apply(entry, isSkipped, machine);
             result = ofSession instanceof Outcome.Committed done ? done.result() : NOTHING;
@@ -183,8 +201,7 @@ public final class Applier {
           }
         } catch (Throwable e) {
           stopped = "the state machine failed at this entry, " + entry.index() + ": " + e;
-          Throwable cause = store == null ? e : store.explain(e);
-          failure = new NodeCommand.StateMachineFailed(entry.index(), cause);
+          failure = new NodeCommand.StateMachineFailed(entry.index(), explainApply(entry, e));
         }
       }
       if (stopped == null) {
@@ -210,6 +227,19 @@ public final class Applier {
       return failure;
     }
     return applied(hasResults ? results : NO_RESULTS);
+  }
+
+  private Throwable explainApply(LogEntry entry, Throwable thrown) {
+    if (!own.limits().haveCaused(thrown)) {
+      return store == null ? thrown : store.explain(thrown);
+    }
+    LOG.warn(
+        "The state machine did not handle a full table at entry {}. The member applies its log"
+            + " again, and timers and effects are limited only by the heap from now on",
+        entry.index(),
+        thrown);
+    fullTableIndex = entry.index();
+    return new TableFullException(thrown);
   }
 
   private int hash(byte[] result) {
@@ -371,7 +401,7 @@ public final class Applier {
    */
   public List<ClientRequest> carryOut() {
     return stopped == null && stateIndex() == appliedIndex
-        ? effectRunner.poll(own.effects().waiting(), machine::carryOut)
+        ? effectRunner.poll(own.effects(), machine, effects.nowNanos())
         : List.of();
   }
 
@@ -384,6 +414,7 @@ public final class Applier {
    */
   private NodeCommand.Applied applied(int[] results, long heldFrom) {
     unreadable = own.unreadableCommands();
+    effects.show(own.effects());
     keyRoom = own.sessions().keyRoom(machine.varyingResults());
     machine.sessionsUse(own.sessions().bytes(), keyRoom.limitBytes(), own.sessions()::knowsKey);
     StatePosition ahead = store == null ? null : store.commitWith(heldFrom);

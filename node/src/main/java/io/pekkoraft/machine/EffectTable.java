@@ -1,22 +1,56 @@
 package io.pekkoraft.machine;
 
 import io.pekkoraft.api.Effect;
+import io.pekkoraft.layout.SessionRequest;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The effects that the log has not recorded as done, oldest first. Like {@link SessionTable}, it is
- * part of the replicated state.
+ * part of the replicated state. Any thread may read {@link #waiting}.
  */
 final class EffectTable {
   static final int MAX_EFFECTS = 10_000;
   static final long MAX_BYTES = 16L << 20;
 
-  private final Map<String, Effect> waiting = new LinkedHashMap<>();
+  private record Place(long index, long number) implements Comparable<Place> {
+    Place(Effect effect) {
+      this(effect.index(), effect.number());
+    }
+
+    @Override
+    public int compareTo(Place other) {
+      return index == other.index
+          ? Long.compare(number, other.number)
+          : Long.compare(index, other.index);
+    }
+  }
+
+  /** An effect, and this member's notes on it. The notes are not replicated. */
+  static final class Waiting {
+    volatile Effect effect;
+    volatile long arrivedNanos;
+    volatile boolean hasArrived;
+    volatile int failures;
+    volatile String lastFailure = "";
+    boolean isRemoved;
+
+    private Waiting(Effect effect) {
+      this.effect = effect;
+    }
+
+    /** Returns the request that takes this effect out of the table. */
+    SessionRequest removal() {
+      return new SessionRequest.EffectDone(effect.index(), effect.number());
+    }
+  }
+
+  private final NavigableMap<Place, Waiting> waiting = new ConcurrentSkipListMap<>();
   private long newestIndex;
   private int newestNumber;
   private long bytes;
@@ -32,13 +66,29 @@ final class EffectTable {
     return waiting.isEmpty() ? 0 : newestIndex;
   }
 
-  Collection<Effect> waiting() {
+  Collection<Waiting> waiting() {
     return waiting.values();
   }
 
-  void add(long index, byte[] content, long origin) {
+  /** Returns the effects that are newer than the given one, or all if it is null. */
+  Collection<Waiting> after(@Nullable Waiting last) {
+    return last == null ? waiting() : waiting.tailMap(new Place(last.effect), false).values();
+  }
+
+  /** Notes the time for each effect that was added since the last call. */
+  void noteArrivals(long nowNanos) {
+    for (Waiting one : waiting.descendingMap().values()) {
+      if (one.hasArrived) {
+        return;
+      }
+      one.arrivedNanos = nowNanos;
+      one.hasArrived = true;
+    }
+  }
+
+  void add(long index, byte[] content, long origin, TableLimits limits) {
     if (waiting.size() >= MAX_EFFECTS || bytes + content.length > MAX_BYTES) {
-      throw new IllegalStateException(
+      limits.reached(
           "%d effects with %d bytes wait to be carried out: there is no room for another of %d"
               .formatted(waiting.size(), bytes, content.length));
     }
@@ -50,19 +100,16 @@ final class EffectTable {
    * {@code fromIndex}.
    */
   void name(long fromIndex, long origin) {
-    waiting.replaceAll(
-        (place, effect) ->
-            effect.origin() == 0 && effect.index() >= fromIndex
-                ? new Effect(effect.index(), effect.number(), effect.content(), origin)
-                : effect);
-  }
-
-  private static String place(long index, long number) {
-    return index + "-" + number;
+    for (Waiting one : waiting.tailMap(new Place(fromIndex, 0), true).values()) {
+      Effect effect = one.effect;
+      if (effect.origin() == 0) {
+        one.effect = new Effect(effect.index(), effect.number(), effect.content(), origin);
+      }
+    }
   }
 
   private void put(Effect effect) {
-    waiting.put(place(effect.index(), effect.number()), effect);
+    waiting.put(new Place(effect), new Waiting(effect));
     newestIndex = effect.index();
     newestNumber = effect.number();
     bytes += effect.content().length;
@@ -70,9 +117,10 @@ final class EffectTable {
 
   /** Removes an effect, if it is still pending. */
   void done(long index, long number) {
-    Effect effect = waiting.remove(place(index, number));
-    if (effect != null) {
-      bytes -= effect.content().length;
+    Waiting removed = waiting.remove(new Place(index, number));
+    if (removed != null) {
+      removed.isRemoved = true;
+      bytes -= removed.effect.content().length;
     }
   }
 
@@ -80,7 +128,8 @@ final class EffectTable {
 
   void write(DataOutputStream out, boolean withOrigins) throws IOException {
     out.writeInt(waiting.size());
-    for (Effect effect : waiting.values()) {
+    for (Waiting one : waiting.values()) {
+      Effect effect = one.effect;
       out.writeLong(effect.index());
       out.writeInt(effect.number());
       out.writeInt(effect.content().length);

@@ -58,6 +58,9 @@ public interface MachineAdapter {
   /** Starts an effect that the state machine has requested. */
   CompletionStage<?> carryOut(Effect effect);
 
+  /** Called when an attempt to carry out an effect has failed. */
+  default void effectFailed(Effect effect, Throwable cause, boolean isFirst) {}
+
   /**
    * @return the answer to a read, not null
    */

@@ -27,7 +27,8 @@ public final class ProtocolState {
   private static final int VERSION_WITHOUT_EPOCH = 4;
   private static final int VERSION_WITHOUT_KEY_LIMIT = 5;
   private static final int VERSION_WITHOUT_STOP = 6;
-  private static final int VERSION = 7;
+  private static final int VERSION_WITHOUT_LIFTING = 7;
+  private static final int VERSION = 8;
 
   /** The initial version of a state machine. */
   private static final int INITIAL_MACHINE_VERSION = 1;
@@ -37,6 +38,7 @@ public final class ProtocolState {
   private final SessionTable sessions;
   private final TimerTable timers;
   private final EffectTable effects;
+  private final TableLimits limits = new TableLimits();
   private long logTimeNanos;
   private int machineVersion;
   private NamedEpoch named;
@@ -124,6 +126,10 @@ public final class ProtocolState {
     return effects;
   }
 
+  TableLimits limits() {
+    return limits;
+  }
+
   SessionTable sessions() {
     return sessions;
   }
@@ -137,6 +143,7 @@ public final class ProtocolState {
         && machineVersion == INITIAL_MACHINE_VERSION
         && !named.exists()
         && unreadable != UnreadableCommands.STOP
+        && !limits.areLifted()
         && !sessions.hasKeyLimit();
   }
 
@@ -310,7 +317,7 @@ public final class ProtocolState {
     @Override
     public void startTimer(String name, Duration after) {
       checkIsValid();
-      timers.start(name, after, hasTimestamp ? logTimeNanos : TimerTable.UNKNOWN);
+      timers.start(name, after, hasTimestamp ? logTimeNanos : TimerTable.UNKNOWN, limits);
     }
 
     @Override
@@ -322,7 +329,7 @@ public final class ProtocolState {
     @Override
     public void effect(byte[] content) {
       checkIsValid();
-      effects.add(entry.index(), content.clone(), named.origin(entry.term()));
+      effects.add(entry.index(), content.clone(), named.origin(entry.term()), limits);
     }
 
     private void checkIsValid() {
@@ -384,13 +391,19 @@ public final class ProtocolState {
     if (version >= VERSION_WITHOUT_STOP) {
       out.writeLong(sessions.hasKeyLimit() ? sessions.keyLimitBytes() : 0);
     }
+    if (version >= VERSION) {
+      out.writeBoolean(unreadable == UnreadableCommands.STOP);
+    }
     out.flush();
   }
 
   /** Returns the oldest format version that can represent this state. */
   private int formatVersion() {
-    if (unreadable == UnreadableCommands.STOP) {
+    if (limits.areLifted()) {
       return VERSION;
+    }
+    if (unreadable == UnreadableCommands.STOP) {
+      return VERSION_WITHOUT_LIFTING;
     }
     if (sessions.hasKeyLimit()) {
       return VERSION_WITHOUT_STOP;
@@ -432,8 +445,11 @@ public final class ProtocolState {
     if (keyLimitBytes != 0) {
       state.sessions.limitKeys(keyLimitBytes);
     }
-    if (version >= VERSION) {
+    if (version >= VERSION ? in.readBoolean() : version == VERSION_WITHOUT_LIFTING) {
       state.unreadable = UnreadableCommands.STOP;
+    }
+    if (version >= VERSION) {
+      state.limits.lift();
     }
     return state;
   }

@@ -63,7 +63,7 @@ final class TimerTable {
   /**
    * @param nowNanos the log time, or {@link #UNKNOWN} if the current entry has no timestamp
    */
-  void start(String name, Duration after, long nowNanos) {
+  void start(String name, Duration after, long nowNanos, TableLimits limits) {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
@@ -71,7 +71,7 @@ final class TimerTable {
     }
     cancel(name);
     if (running.size() + awaitingTimestamp.size() >= MAX_TIMERS) {
-      throw new IllegalStateException("there are " + MAX_TIMERS + " timers already");
+      limits.reached("there are " + MAX_TIMERS + " timers already");
     }
     // The duration is at least one nanosecond. Otherwise a timer that restarts itself would fire in
     // an endless loop.

@@ -58,7 +58,8 @@ record StatusReport(Role role, Subsystems subsystems) {
             subsystems.applying.damage(),
             stopped == null ? "" : stopped.toString(),
             subsystems.results.hashes().trouble(),
-            subsystems.stateTrouble())
+            subsystems.stateTrouble(),
+            role instanceof Leader ? subsystems.node.effectTrouble() : "")
         .filter(why -> !why.isEmpty())
         .distinct() // a removed member without a leader gives the same reason twice
         .collect(Collectors.joining("; "));

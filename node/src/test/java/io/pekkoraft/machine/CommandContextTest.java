@@ -260,7 +260,7 @@ class CommandContextTest {
     state = roundTrip(state);
     assertThat(
             state.effects().waiting().stream()
-                .map(one -> one.id() + new String(one.content(), UTF_8)))
+                .map(one -> one.effect.id() + new String(one.effect.content(), UTF_8)))
         .containsExactly("1-1b", "2-0c");
     ask(1, new SessionRequest.EffectDone(2, 0));
     ask(1, new SessionRequest.EffectDone(1, 1));

@@ -47,7 +47,7 @@ class EffectIdTest {
   }
 
   private List<String> ids() {
-    return state.effects().waiting().stream().map(Effect::id).toList();
+    return state.effects().waiting().stream().map(one -> one.effect.id()).toList();
   }
 
   private static String id(long epoch, long term, long index) {

@@ -415,9 +415,9 @@ class SessionTableTest {
     second = 1;
     open(10);
     byte[] written = snapshot(table, new byte[0]);
-    written[11] = 8;
+    written[11] = 9;
     assertThatThrownBy(() -> SessionSnapshot.read(new ByteArrayInputStream(written)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("format version 8");
+        .hasMessageContaining("format version 9");
   }
 }

@@ -15,6 +15,7 @@ import io.pekkoraft.api.Explanation.Queue;
 import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
@@ -72,6 +73,7 @@ final class GroupMeters implements NodeObserver {
   private final MultiGauge queues;
   private final MultiGauge limits;
   private volatile @Nullable RaftStatus status;
+  private volatile WaitingEffects effects = new WaitingEffects(0, List.of());
   private volatile boolean asleep;
 
   /**
@@ -146,6 +148,11 @@ final class GroupMeters implements NodeObserver {
     gauge("index.durable", "The last entry on the member's disk", RaftStatus::durableIndex);
     gauge("index.last", "The last entry of the member's log", RaftStatus::lastIndex);
     gauge("index.snapshot", "The last entry of the member's snapshot", RaftStatus::snapshotIndex);
+    gauge("effects.waiting", "Effects that have not been carried out yet", s -> effects.count());
+    gauge(
+        "effects.age",
+        "Seconds for which the oldest effect has waited",
+        s -> effects.age().toMillis() / 1000.0);
   }
 
   private Timer timer(String stage) {
@@ -167,6 +174,10 @@ final class GroupMeters implements NodeObserver {
 
   private double read(ToDoubleFunction<RaftStatus> value) {
     return value.applyAsDouble(Objects.requireNonNull(status));
+  }
+
+  void update(WaitingEffects waiting) {
+    effects = waiting;
   }
 
   /** Synchronized, because concurrent updates would register the same gauges twice. */

@@ -149,6 +149,7 @@ public final class RaftMetrics {
         ProcessMeters.disk(local.diskSpace(), tags, registry);
       }
       if (hasOwnMeters) {
+        meters.update(member.get().waitingEffects());
         var unused =
             member
                 .get()

@@ -3,6 +3,7 @@ package io.pekkoraft.cli;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Launcher;
 import io.pekkoraft.cli.group.BackupCommand;
+import io.pekkoraft.cli.group.EffectsCommand;
 import io.pekkoraft.cli.group.GroupsCommand;
 import io.pekkoraft.cli.group.HealthCommand;
 import io.pekkoraft.cli.group.IgnoredLearnerOption;
@@ -74,6 +75,7 @@ import picocli.CommandLine.HelpCommand;
       MembersCommand.class,
       GroupsCommand.class,
       WhyCommand.class,
+      EffectsCommand.class,
       IncidentCommand.class,
       MemberChanges.Add.class,
       MemberChanges.Remove.class,

@@ -3,6 +3,11 @@ package io.pekkoraft.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.bootstrap.local.RaftTool;
@@ -10,6 +15,7 @@ import io.pekkoraft.cli.RaftCommand;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
 import java.io.ByteArrayInputStream;
@@ -19,6 +25,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -107,6 +115,52 @@ class RemoteToolTest {
       assertThat(why.text()).contains("has all of the log", "what has changed:", " s ago: ");
       assertDone("c ", raft(systems, "c", "why", "c"));
     }
+  }
+
+  /** Asks for a mail that can never be sent. */
+  private static final class Mailer extends Counter {
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      context.effect(command);
+      return apply(context.index(), command);
+    }
+
+    @Override
+    public CompletionStage<?> carryOut(Effect mail) {
+      return CompletableFuture.failedFuture(new SocketException("no such mailbox"));
+    }
+  }
+
+  @Test
+  void the_tool_lists_the_effects_that_the_meters_count_and_gives_one_up() {
+    try (Systems systems = new Systems(temp, "a")) {
+      ActorSystem<?> system = systems.start("a", LOG_WARNINGS + systems.members("a"));
+      MeterRegistry meters = new SimpleMeterRegistry();
+      RaftMetrics.bind(system, meters);
+      RaftMember member = PekkoRaft.get(system).start("mails", new Mailer());
+      Systems.count(member, "mail");
+      Systems.await(
+          "the meters show a mail that has failed",
+          () ->
+              member.waitingEffects().oldest().stream().anyMatch(mail -> mail.failures() > 0)
+                  && gauge(meters, "waiting") == 1
+                  && gauge(meters, "age") > 0);
+      String id = member.waitingEffects().oldest().get(0).id();
+
+      Result listed = raft(systems, "a", "effects");
+      assertDone(id, listed);
+      assertThat(listed.text()).contains("java.net.SocketException").doesNotContain("mailbox");
+      assertDone("no effect waits", raft(systems, "a", "effects", "--give-up", id));
+      Result again = raft(systems, "a", "effects", "--give-up", id);
+      assertThat(again.code()).isNotZero();
+      assertThat(again.text()).contains("no effect with this id");
+    }
+  }
+
+  private static double gauge(MeterRegistry meters, String name) {
+    return meters.find("pekko.raft.effects." + name).gauges().stream()
+        .mapToDouble(Gauge::value)
+        .sum();
   }
 
   @Test

@@ -1,18 +1,30 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.WaitingEffects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Proposes commands that start timers or request effects. Each confirmed effect must be delivered.
+ * Proposes commands that start timers or request effects. Each confirmed effect must be delivered,
+ * although others always fail or never end. An operator gives those up after a while.
  */
 final class EffectWorkload implements Workload {
   private final Run run;
   private final List<Owed> owed = new ArrayList<>();
 
   private record Owed(Era era, LedgerCommand command) {}
+
+  /** The failure of an effect that can never succeed. */
+  static final class Hopeless extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    Hopeless() {
+      super(null, null, false, false);
+    }
+  }
 
   EffectWorkload(Run run) {
     this.run = run;
@@ -21,6 +33,18 @@ final class EffectWorkload implements Workload {
   @Override
   public void start(AppProcess process) {
     process.every(300, () -> propose(process));
+    process.every(5_000, () -> giveUpHopeless(process));
+  }
+
+  private static void giveUpHopeless(AppProcess process) {
+    if (process.client instanceof RaftGroup member) {
+      for (WaitingEffects.Entry effect : member.waitingEffects().oldest()) {
+        if (effect.lastFailure().equals(Hopeless.class.getName())
+            && effect.age().toSeconds() >= 20) {
+          var unused = member.giveUpEffect(effect.id(), Duration.ofSeconds(3));
+        }
+      }
+    }
   }
 
   private void propose(AppProcess process) {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * far. It reports each transition to the {@link History}.
  */
 class Ledger implements StateMachine {
+  private static final int HOPELESS_EVERY = 29;
+  private static final int HOPELESS_EFFECTS = 70;
+
   State state = State.EMPTY;
 
   /** Whether this instance was restored from a snapshot. */
@@ -73,7 +76,7 @@ class Ledger implements StateMachine {
       case TIMER -> context.startTimer(command.sentNanos() + "/" + command.id(), timer);
       case ENDLESS_TIMER ->
           context.startTimer(Long.MAX_VALUE + "/" + command.id(), ChronoUnit.FOREVER.getDuration());
-      case EFFECT -> context.effect(bytes);
+      case EFFECT -> requestEffects(context, command.id(), bytes);
       case POISON -> run.throwNow();
       case UNREADABLE -> {
         // A replay with a newer codec would apply the command, so it must not count as failed.
@@ -152,8 +155,21 @@ class Ledger implements StateMachine {
         () -> "a timer of " + timer + " fired at " + node + " after " + Duration.ofNanos(passed));
   }
 
+  /** Now and then puts more hopeless effects before the real one than can run at once. */
+  private static void requestEffects(CommandContext context, long id, byte[] real) {
+    for (int left = id % HOPELESS_EVERY == 0 ? HOPELESS_EFFECTS : 0; left > 0; left--) {
+      context.effect(new byte[0]);
+    }
+    context.effect(real);
+  }
+
   @Override
   public CompletionStage<?> carryOut(Effect effect) {
+    if (effect.content().length == 0) {
+      return effect.number() == 0
+          ? new CompletableFuture<>()
+          : CompletableFuture.failedFuture(new EffectWorkload.Hopeless());
+    }
     run.maybeThrow();
     run.effects.receive(effect);
     return CompletableFuture.completedFuture(effect);

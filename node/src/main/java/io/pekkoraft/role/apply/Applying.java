@@ -9,6 +9,7 @@ import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.DamageFoundException;
 import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.machine.StateLostException;
+import io.pekkoraft.machine.TableFullException;
 import io.pekkoraft.machine.UnprovenStoreException;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
@@ -386,6 +387,11 @@ public final class Applying {
     }
     if (cause instanceof UnprovenStoreException store) {
       unproven = store;
+      advance();
+      return;
+    }
+    if (cause instanceof TableFullException) {
+      restoreOwn();
       advance();
       return;
     }

@@ -265,6 +265,11 @@ public final class NodeContext {
     return ports.keyRoom();
   }
 
+  /** See {@link NodePorts#effectTrouble}. */
+  public String effectTrouble() {
+    return ports.effectTrouble();
+  }
+
   /** See {@link NodePorts#takeElectionTurn}. */
   public boolean takeElectionTurn() {
     return ports.takeElectionTurn();

@@ -150,6 +150,11 @@ public interface NodePorts {
   /** See {@link Applier#keyRoom}. */
   KeyRoom keyRoom();
 
+  /** See {@link io.pekkoraft.machine.EffectWatch#trouble}. */
+  default String effectTrouble() {
+    return "";
+  }
+
   /** See {@link Applier#storedBytes}. */
   long storedBytes();
 

@@ -78,6 +78,9 @@ public interface Checks {
   /** The state machine is told to restore a snapshot. */
   void handed(SimulatedMember node, SnapshotDescriptor snapshot);
 
+  /** The member is about to roll back, in order to pass the limit on timers or effects. */
+  void foundTableFull(SimulatedMember node);
+
   /** Returns the checks for the state machine of one process. */
   OfStateMachine stateMachineOf(SimulatedMember node, SimulatedState state);
 

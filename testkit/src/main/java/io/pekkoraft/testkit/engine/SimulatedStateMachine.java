@@ -8,8 +8,10 @@ import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.EffectWatch;
 import io.pekkoraft.machine.MachineAdapter;
 import io.pekkoraft.machine.SnapshotFileAccess;
+import io.pekkoraft.machine.TableFullException;
 import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.machine.VerdictInStore;
@@ -72,7 +74,10 @@ final class SimulatedStateMachine {
     this.state = simulation.workload().newState(node.id());
     this.checks = invariants.stateMachineOf(node, state);
     this.applier =
-        node.member().witness() ? witness() : new Applier(new Machine(), files, simulation.group());
+        node.member().witness()
+            ? witness()
+            : new Applier(
+                new Machine(), files, simulation.group(), new EffectWatch(simulation::nowNanos));
   }
 
   private Applier witness() {
@@ -191,6 +196,10 @@ final class SimulatedStateMachine {
         && notTaken.cause().getCause() instanceof StateMachineFailure failure) {
       failed(applier.appliedIndex(), failure);
     } else if (report != null) {
+      if (report instanceof NodeCommand.StateMachineFailed failed
+          && failed.cause() instanceof TableFullException) {
+        invariants.foundTableFull(node);
+      }
       node.deliver(report);
     }
   }

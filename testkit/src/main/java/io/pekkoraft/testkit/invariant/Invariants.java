@@ -411,6 +411,11 @@ public final class Invariants implements Checks {
   }
 
   @Override
+  public void foundTableFull(SimulatedMember node) {
+    states.foundTableFull(node);
+  }
+
+  @Override
   public OfStateMachine stateMachineOf(SimulatedMember node, SimulatedState state) {
     return new StateMachineChecks(this, node, state);
   }

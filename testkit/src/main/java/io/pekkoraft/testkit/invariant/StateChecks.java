@@ -18,6 +18,7 @@ import io.pekkoraft.testkit.workload.SimulatedState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +114,9 @@ public final class StateChecks {
   /** The last index that each member has passed to its state machine. */
   private final long[] handed;
 
+  /** The members that are about to roll back, because a table of timers or effects was full. */
+  private final BitSet atFullTable = new BitSet();
+
   private final long[] applied;
 
   private final Boot[] starts;
@@ -174,6 +178,7 @@ public final class StateChecks {
     invariants.check(
         snapshot.index() >= before
             || (node.stoppedAt() > 0 && snapshot.index() >= node.stoppedAt())
+            || atFullTable.get(node.index())
             || skips.mayGoBack(node, snapshot.index(), before),
         "I8 the commit that the application is told never falls",
         node,
@@ -182,6 +187,10 @@ public final class StateChecks {
       simulation.counters().add(Counters.Kind.STATE_MADE_ANEW);
     }
     handed[node.index()] = snapshot.index();
+  }
+
+  void foundTableFull(SimulatedMember node) {
+    atFullTable.set(node.index());
   }
 
   // --- applied entries
@@ -340,10 +349,13 @@ public final class StateChecks {
       SimulatedMember node, SnapshotDescriptor snapshot, SimulatedState state, long stateIndex) {
     long before = applied[node.index()];
     invariants.check(
-        snapshot.index() >= before || skips.mayGoBack(node, snapshot.index(), before + 1),
+        snapshot.index() >= before
+            || atFullTable.get(node.index())
+            || skips.mayGoBack(node, snapshot.index(), before + 1),
         "I16 a state machine never goes back",
         node,
         () -> before + " -> " + snapshot);
+    atFullTable.clear(node.index());
     applied[node.index()] = snapshot.index();
     if (node.member().witness()) {
       return;

@@ -9,6 +9,7 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.client.DirectProposals;
 import io.pekkoraft.client.EpochBinding;
 import io.pekkoraft.cluster.RaftMember;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -128,6 +130,20 @@ public abstract class MemberRequests implements RaftMember, DirectProposals {
     return running == null
         ? CompletableFuture.completedFuture(withoutGroup())
         : running.proposeOnce(key, remembered, command, timeout);
+  }
+
+  @Override
+  public WaitingEffects waitingEffects() {
+    RaftGroup running = running();
+    return running == null ? new WaitingEffects(0, List.of()) : running.waitingEffects();
+  }
+
+  @Override
+  public CompletionStage<Outcome> giveUpEffect(String id, Duration timeout) {
+    RaftGroup running = running();
+    return running == null
+        ? CompletableFuture.completedFuture(withoutGroup())
+        : running.giveUpEffect(id, timeout);
   }
 
   @Override

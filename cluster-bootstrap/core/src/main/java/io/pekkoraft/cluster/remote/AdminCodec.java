@@ -91,6 +91,9 @@ final class AdminCodec {
     } else if (question instanceof RemoteQuestion.Condition) {
       output.writeByte(GROUPS);
       output.writeByte(ConditionCodec.CONDITION);
+    } else if (question instanceof RemoteQuestion.Effects effects) {
+      output.writeByte(GROUPS);
+      EffectsCodec.write(output, effects);
     } else {
       output.writeByte(GROUPS);
     }
@@ -110,6 +113,7 @@ final class AdminCodec {
                 switch (Fields.remaining(input) > 0 ? input.readByte() : GROUPS) {
                   case BackupCodec.INVENTORY -> new RemoteQuestion.Inventory();
                   case ConditionCodec.CONDITION -> new RemoteQuestion.Condition();
+                  case EffectsCodec.EFFECTS -> EffectsCodec.question(input);
                   default -> new RemoteQuestion.Groups();
                 };
             case BackupCodec.STEP -> BackupCodec.stepQuestion(input);
@@ -177,6 +181,8 @@ final class AdminCodec {
       BackupCodec.write(output, inventory);
     } else if (answer instanceof RemoteAnswer.Condition condition) {
       ConditionCodec.write(output, condition);
+    } else if (answer instanceof RemoteAnswer.Effects effects) {
+      EffectsCodec.write(output, effects);
     } else if (answer instanceof RemoteAnswer.Backup step) {
       BackupCodec.write(output, step);
     } else if (answer instanceof RemoteAnswer.Changed changed) {
@@ -240,6 +246,7 @@ final class AdminCodec {
             case BackupCodec.INVENTORY -> BackupCodec.inventory(input);
             case BackupCodec.STEP -> BackupCodec.stepAnswer(input);
             case ConditionCodec.CONDITION -> ConditionCodec.read(input);
+            case EffectsCodec.EFFECTS -> EffectsCodec.answer(input);
             case CHANGED -> {
               long index = Fields.readCounter(input, "index");
               yield new RemoteAnswer.Changed(

@@ -3,6 +3,7 @@ package io.pekkoraft.cluster.remote;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
@@ -203,7 +204,28 @@ public final class RemoteAdmin implements Extension {
           .transferLeadership(asked.to(), asked.timeout())
           .thenApply(RemoteAnswer.Transferred::new);
     }
+    if (question instanceof RemoteQuestion.Effects asked && present.containsKey(asked.group())) {
+      return effects(group(present, asked.group()), asked);
+    }
     return CompletableFuture.completedFuture(groups());
+  }
+
+  private static CompletionStage<RemoteAnswer> effects(
+      RaftGroup group, RemoteQuestion.Effects asked) {
+    if (asked.giveUp().isEmpty()) {
+      return CompletableFuture.completedFuture(
+          new RemoteAnswer.Effects(group.waitingEffects(), ""));
+    }
+    return group
+        .giveUpEffect(asked.giveUp(), asked.timeout())
+        .thenApply(
+            outcome -> {
+              if (!outcome.isAnswered()) {
+                return new RemoteAnswer.Effects(group.waitingEffects(), Refusal.describe(outcome));
+              }
+              LOG.info("{}: an operator has given up the effect {}", asked.group(), asked.giveUp());
+              return new RemoteAnswer.Effects(group.waitingEffects(), "");
+            });
   }
 
   private static RaftGroup group(Map<String, ? extends RaftGroup> groups, String name) {

@@ -4,6 +4,7 @@ import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Bytes;
@@ -151,6 +152,13 @@ public sealed interface RemoteAnswer {
   record Init(
       List<String> founders, List<String> groups, List<String> obstacles, List<String> backups)
       implements RemoteAnswer {}
+
+  /**
+   * The result of {@link RemoteQuestion.Effects}.
+   *
+   * @param failure why the effect was not given up, or may not have been; otherwise empty
+   */
+  record Effects(WaitingEffects waiting, String failure) implements RemoteAnswer {}
 
   /** The outcome of a membership change. */
   record Changed(MembershipOutcome outcome) implements RemoteAnswer {}

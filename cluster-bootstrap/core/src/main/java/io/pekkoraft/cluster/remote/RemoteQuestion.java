@@ -110,6 +110,14 @@ public sealed interface RemoteQuestion {
    */
   record Init(List<String> groups, Duration timeout) implements RemoteQuestion {}
 
+  /**
+   * Calls {@link io.pekkoraft.api.RaftGroup#waitingEffects}. Releases up to 0.6.0 treat this
+   * request as {@link Groups}.
+   *
+   * @param giveUp the id of an effect to give up first, or empty
+   */
+  record Effects(String group, String giveUp, Duration timeout) implements RemoteQuestion {}
+
   /** Calls {@link io.pekkoraft.api.RaftGroup#changeMembers}. */
   record Change(String group, Configuration expected, Configuration wanted, Duration timeout)
       implements RemoteQuestion {}

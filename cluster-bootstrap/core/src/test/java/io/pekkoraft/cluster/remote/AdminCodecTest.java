@@ -12,6 +12,7 @@ import io.pekkoraft.api.MembershipOutcome.Refusal;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
@@ -218,6 +219,23 @@ class AdminCodecTest {
     assertThat(request.array()).startsWith(AdminCodec.of(new RemoteQuestion.Groups()).array());
     assertThat(AdminCodec.answer(AdminCodec.of(CONDITION))).isEqualTo(CONDITION);
     mutate(AdminCodec.of(CONDITION), AdminCodec::answer, new SplittableRandom(1));
+  }
+
+  static final RemoteQuestion EFFECTS_QUESTION =
+      new RemoteQuestion.Effects("mails", "7f-12-0", Duration.ofSeconds(5));
+  static final RemoteAnswer EFFECTS =
+      new RemoteAnswer.Effects(
+          new WaitingEffects(
+              101, List.of(new WaitingEffects.Entry("7f-12-1", Duration.ofMinutes(2), 3, "Oops"))),
+          "no leader");
+
+  @Test
+  void messages_about_effects_survive_a_round_trip_and_older_releases_can_read_the_request() {
+    Bytes request = AdminCodec.of(EFFECTS_QUESTION);
+    assertThat(AdminCodec.question(request)).isEqualTo(EFFECTS_QUESTION);
+    assertThat(request.array()).startsWith(AdminCodec.of(new RemoteQuestion.Groups()).array());
+    assertThat(AdminCodec.answer(AdminCodec.of(EFFECTS))).isEqualTo(EFFECTS);
+    mutate(AdminCodec.of(EFFECTS), AdminCodec::answer, new SplittableRandom(1));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.pekkoraft.cli.admin;
 
 import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.members.Why;
@@ -56,6 +57,16 @@ public interface Admin {
    * @param to the id of the new leader, or empty to let the current leader choose
    */
   String transfer(String to);
+
+  /**
+   * Returns the effects that wait. The server's own state machine requests none.
+   *
+   * @param giveUp the id of an effect to give up first, or empty
+   */
+  default WaitingEffects effects(String giveUp) {
+    throw RequestFailedException.refused(
+        "Impossible", "only the groups of an application have effects: use --member HOST:PORT");
+  }
 
   /** Makes the member write a snapshot, and returns the last log index that the snapshot covers. */
   long snapshot();

@@ -4,9 +4,13 @@ import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.cluster.remote.RemoteAnswer;
+import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
@@ -191,6 +195,21 @@ final class ArteryAdmin implements Admin {
   @Override
   public String transfer(String to) {
     return body(members.transfer(to)).object("leader").text("id");
+  }
+
+  @Override
+  public WaitingEffects effects(String giveUp) {
+    RemoteQuestion question = new RemoteQuestion.Effects(group, giveUp, timeout);
+    if (!(await(RemoteAdmin.of(system).ask(process, question, timeout.plusSeconds(1)))
+        instanceof RemoteAnswer.Effects answer)) {
+      throw RequestFailedException.refused(
+          "Impossible", "this member does not list effects; it needs release 0.7.0 or newer");
+    }
+    if (!answer.failure().isEmpty()) {
+      throw RequestFailedException.refused(
+          "Refused", "giving up " + giveUp + " was not confirmed: " + answer.failure());
+    }
+    return answer.waiting();
   }
 
   @Override

@@ -37,6 +37,9 @@ public final class QuestionExamples {
     examples.put(
         "question for the condition", AdminCodec.of(new RemoteQuestion.Condition()).array());
     examples.put("answer with the condition", AdminCodec.of(AdminCodecTest.CONDITION).array());
+    examples.put(
+        "question for the effects", AdminCodec.of(AdminCodecTest.EFFECTS_QUESTION).array());
+    examples.put("answer with the effects", AdminCodec.of(AdminCodecTest.EFFECTS).array());
     return examples;
   }
 

@@ -11,6 +11,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.Machine;
@@ -139,6 +140,16 @@ final class ObservedGroup implements RaftGroup {
   public CompletionStage<Outcome> proposeOnce(
       String key, Duration remembered, byte[] command, Duration timeout) {
     return observed(command, () -> inner.proposeOnce(key, remembered, command, timeout));
+  }
+
+  @Override
+  public WaitingEffects waitingEffects() {
+    return inner.waitingEffects();
+  }
+
+  @Override
+  public CompletionStage<Outcome> giveUpEffect(String id, Duration timeout) {
+    return ask(() -> inner.giveUpEffect(id, timeout));
   }
 
   @Override
