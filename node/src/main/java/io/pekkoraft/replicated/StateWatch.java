@@ -64,7 +64,8 @@ final class StateWatch {
 
   private long digest(Object state, long beganNanos) {
     // The application's own collections may throw, which must not stop the group.
-    long digest = UserCode.call(() -> ValueDigest.of(state), thrown -> ValueDigest.UNKNOWN);
+    long digest =
+        UserCode.call(() -> ValueDigest.ofSameObject(state), thrown -> ValueDigest.UNKNOWN);
     long nanos = monotonicNanos.getAsLong() - beganNanos;
     // Ignore a single slow digest: class loading or a process pause may have delayed it.
     long usualNanos = Math.min(tookNanos, nanos);

@@ -57,6 +57,7 @@ final class ValueDigest {
   private final long mostParts;
   private long parts;
   private boolean isTooDeep;
+  private boolean isOfSameObject;
 
   /** An object whose fields are being hashed, and the objects that contain it. */
   private record Path(Object owner, @Nullable Path outer) {}
@@ -71,6 +72,16 @@ final class ValueDigest {
 
   static long of(@Nullable Object value) {
     return new ValueDigest(MAX_PARTS).digest(value);
+  }
+
+  /**
+   * Returns a digest that may be compared only with an earlier one of the same object. So it also
+   * covers the order of sets and maps, and the hash codes of the objects of unknown libraries.
+   */
+  static long ofSameObject(Object value) {
+    ValueDigest digest = new ValueDigest(MAX_PARTS);
+    digest.isOfSameObject = true;
+    return digest.digest(value);
   }
 
   /** Returns the digest, or {@link #UNKNOWN}. That choice also depends only on the content. */
@@ -150,7 +161,9 @@ final class ValueDigest {
     } else if (value instanceof Date date) {
       return mix(date.getTime());
     } else if (ValueClass.of(value).isOpaque()) {
-      return hasStableText(value) ? ofText(value.toString()) : 0;
+      return hasStableText(value)
+          ? ofText(value.toString())
+          : isOfSameObject ? mix(value.hashCode()) : 0;
     } else if (value instanceof Iterable<?> elements
         && ValueClass.of(value).hasEquals()
         && !(value instanceof Record)) {
@@ -170,7 +183,7 @@ final class ValueDigest {
     long sum = 0;
     for (var next = elements.iterator(); !hasGivenUp() && next.hasNext(); ) {
       long element = digest(next.next(), path, depth) + 1;
-      sum = isOrdered ? mix(sum + mix(element)) : sum + mix(element);
+      sum = isOrdered || isOfSameObject ? mix(sum + mix(element)) : sum + mix(element);
     }
     return sum;
   }

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.replicated.StateWatch.Verdict;
 import java.util.AbstractList;
+import java.util.Calendar;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TimeZone;
 import org.junit.jupiter.api.Test;
 
 final class StateWatchTest {
@@ -58,6 +63,22 @@ final class StateWatchTest {
     assertThat(spentNanos).isLessThan(5500 * STEP_NANOS);
     run(1, 1000 * STEP_NANOS);
     assertThat(run(100, 50 * STEP_NANOS)).isEqualTo(100);
+  }
+
+  @Test
+  void a_new_order_and_a_change_inside_an_object_of_the_jdk_are_changes() {
+    Set<Integer> queue = new LinkedHashSet<>(List.of(1, 2));
+    Calendar day = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
+    Object both = List.of(queue, day);
+    long before = watch.before(both);
+    assertThat(watch.after(before, both)).isEqualTo(Verdict.UNCHANGED);
+    queue.remove(1);
+    queue.add(1);
+    assertThat(watch.after(before, both)).isEqualTo(Verdict.CHANGED);
+
+    before = watch.before(both);
+    day.add(Calendar.DATE, 1);
+    assertThat(watch.after(before, both)).isEqualTo(Verdict.CHANGED);
   }
 
   @Test
