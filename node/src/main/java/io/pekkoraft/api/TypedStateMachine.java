@@ -3,11 +3,16 @@ package io.pekkoraft.api;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.Printable;
+import io.pekkoraft.values.SerializationCodec;
 import io.pekkoraft.values.UnchangedValues;
+import io.pekkoraft.values.ValueDigest;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +38,9 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(TypedStateMachine.class);
 
   private final Codecs<C, Q, A> codecs;
+
+  /** The last answer, until the member has asked for its digest. */
+  private @Nullable A answered;
 
   /**
    * Creates a state machine with the given codecs.
@@ -74,6 +82,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
       return TypedAnswers.UNREADABLE;
     }
     A answer = onCommand(context, read);
+    answered = answer;
     try {
       byte[] bytes = codecs.answers().toBytes(answer);
       // The result must not depend on the check, because members compare its bytes.
@@ -109,6 +118,20 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
         throw (Error) cause;
       }
     }
+  }
+
+  /**
+   * Returns the hash by which members compare the result of the entry that was just applied. With
+   * Pekko Serialization the answer's content counts, because equal answers may have other bytes.
+   */
+  @InternalApi
+  public final long takeResultDigest(byte[] result) {
+    A answer = answered;
+    answered = null;
+    if (codecs.answers() instanceof SerializationCodec) {
+      return answer == null ? 0 : 1 + ValueDigest.ofReply(answer);
+    }
+    return ChainHash.xxh64(result, 0, result.length, 0);
   }
 
   /** Always throws. The member calls the overload that takes a context. */

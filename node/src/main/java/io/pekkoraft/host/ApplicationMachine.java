@@ -37,6 +37,13 @@ record ApplicationMachine(
   private static final Logger LOG = LoggerFactory.getLogger(StateMachineActor.class);
 
   @Override
+  public long digestOf(byte[] result) {
+    return stateMachine instanceof TypedStateMachine<?, ?, ?> typed
+        ? typed.takeResultDigest(result)
+        : MachineAdapter.super.digestOf(result);
+  }
+
+  @Override
   public long stateHash() {
     return stateMachine.hashOfState();
   }

@@ -312,14 +312,17 @@ public final class RaftNode {
     TimeAndChance time = TimeAndChance.of(context.getSystem());
     SnapshotBudget budget = Host.of(context.getSystem()).snapshotBudget();
     SnapshotPace pace = new SnapshotPace(budget, time::monotonicNanos);
+    int revision = SettingsReader.resultsRevision(context.getSystem().settings().config());
+    ResultWriter results = new ResultWriter(files.results(), revision, files.describe());
     Applier applier =
         settings.witness()
             ? StateMachineActor.witness(settings.group())
-            : StateMachineActor.applier(settings, files, pace, effects);
+            : StateMachineActor.applier(settings, files, pace, effects, results.history());
     AtomicInteger unfinished = new AtomicInteger();
     var stateMachine =
         context.spawn(
-            StateMachineActor.create(applier, pace, unfinished, self, time::monotonicNanos),
+            StateMachineActor.create(
+                applier, pace, unfinished, self, time::monotonicNanos, results::tryToWrite),
             "state-machine",
             blocking);
     var snapshotWriter =
@@ -331,6 +334,7 @@ public final class RaftNode {
         context.spawn(
             SnapshotPartsActor.create(
                 files,
+                results,
                 self,
                 budget,
                 time::monotonicNanos,
@@ -339,6 +343,7 @@ public final class RaftNode {
                     : null),
             "snapshot-parts",
             blocking);
+    results.history().onChange(() -> snapshotParts.tell(SnapshotPartsActor.WriteResults.INSTANCE));
     failWith(context, stateMachine);
     failWith(context, snapshotWriter);
     failWith(context, snapshotParts);

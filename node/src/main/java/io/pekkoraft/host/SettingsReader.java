@@ -33,6 +33,7 @@ public final class SettingsReader {
     long unusedSleep = sleepAfterNanos(full, "");
     SpreadSettings unusedSpreading = SpreadSettings.from(full);
     int unusedLimit = GroupLogs.limit(full);
+    int unusedRevision = resultsRevision(full);
     long unusedKeyLimit = keyLimitBytes(full);
     try {
       return new NodeSettings(
@@ -68,6 +69,10 @@ public final class SettingsReader {
           KeyRoom.SETTING + " is " + bytes + " bytes; it must be from 1 MiB to 1 GiB");
     }
     return bytes;
+  }
+
+  static int resultsRevision(Config full) {
+    return full.getInt(PREFIX + "results-revision");
   }
 
   /** Returns the bit set of the {@link Feature}s that this member supports. */

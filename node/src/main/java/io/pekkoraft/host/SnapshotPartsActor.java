@@ -40,14 +40,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the parts of a snapshot that are to be sent, and stores those that are received (Raft 7).
- * It also writes the verdict against an outvoted member, which is in the same directory. It is a
- * separate actor so that the file I/O blocks neither the member nor the state machine.
+ * It also writes the hashes of the results and the verdict on them, which are in the same
+ * directory. It is a separate actor so that the file I/O blocks neither the member nor the state
+ * machine.
  */
 final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotPartsActor.class);
   private static final Duration PAUSE_WITHOUT_ROOM = Duration.ofSeconds(1);
 
+  /** The pause between two writes of results, so that a busy member does not write each one. */
+  private static final Duration RESULTS_PAUSE = Duration.ofMillis(50);
+
   sealed interface Command {}
+
+  enum WriteResults implements Command {
+    INSTANCE
+  }
 
   record Read(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes)
       implements Command {}
@@ -81,6 +89,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private record Waiting(NodeCommand.SnapshotPartRead part, long untilNanos) {}
 
   private final SnapshotFiles files;
+  private final ResultWriter results;
   private final @Nullable FileBackedState ownStore;
   private final ActorRef<NodeCommand> node;
   private final SnapshotBudget budget;
@@ -100,6 +109,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
   private boolean hasWarnedOfRoom;
+  private long resultsDueNanos;
 
   /** The newest change of the verdict if it could not be written yet, and otherwise null. */
   private @Nullable StoreVerdict unwritten;
@@ -121,6 +131,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private SnapshotPartsActor(
       ActorContext<Command> context,
       SnapshotFiles files,
+      ResultWriter results,
       ActorRef<NodeCommand> node,
       SnapshotBudget budget,
       LongSupplier monotonicNanos,
@@ -128,6 +139,8 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     super(context);
     this.ownStore = ownStore;
     this.files = files;
+    this.results = results;
+    this.resultsDueNanos = monotonicNanos.getAsLong();
     this.node = node;
     this.budget = budget;
     this.monotonicNanos = monotonicNanos;
@@ -135,12 +148,15 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
 
   static Behavior<Command> create(
       SnapshotFiles files,
+      ResultWriter results,
       ActorRef<NodeCommand> node,
       SnapshotBudget budget,
       LongSupplier monotonicNanos,
       @Nullable FileBackedState ownStore) {
     return Behaviors.setup(
-        context -> new SnapshotPartsActor(context, files, node, budget, monotonicNanos, ownStore));
+        context ->
+            new SnapshotPartsActor(
+                context, files, results, node, budget, monotonicNanos, ownStore));
   }
 
   @Override
@@ -150,6 +166,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
         .onMessage(SendDue.class, go -> onSendDue())
         .onMessage(Store.class, this::onStore)
         .onMessage(Resume.class, resume -> onResume())
+        .onMessage(WriteResults.class, write -> onWriteResults())
         .onMessage(StoreVerdict.class, this::onStoreVerdict)
         .onMessage(
             RetryVerdict.class,
@@ -333,8 +350,22 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     node.tell(new NodeCommand.SnapshotPartStored(local, local.length(), true));
   }
 
+  private Behavior<Command> onWriteResults() {
+    long now = monotonicNanos.getAsLong();
+    if (now - resultsDueNanos < 0) {
+      getContext().scheduleOnce(RESULTS_PAUSE, getContext().getSelf(), WriteResults.INSTANCE);
+    } else {
+      resultsDueNanos = now + RESULTS_PAUSE.toNanos();
+      results.tryToWrite();
+    }
+    return this;
+  }
+
   private Behavior<Command> onStoreVerdict(StoreVerdict store) {
     try {
+      if (store.verdict() == null) {
+        results.write(); // a wrong past must not outlast the verdict, or it would bind the member
+      }
       files.storeVerdict(store.verdict());
       unwritten = null;
     } catch (IOException e) {

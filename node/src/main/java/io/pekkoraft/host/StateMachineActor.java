@@ -8,6 +8,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.BackgroundReads;
 import io.pekkoraft.machine.EffectWatch;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
@@ -154,6 +155,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
       checks.run();
+      applier.noteState();
       return null;
     }
   }
@@ -179,6 +181,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
   private final ActorContext<Command> context;
   private final Applier applier;
+  private final Runnable writeResults;
   private final SnapshotPace pace;
   private final AtomicInteger unfinished;
   private final ActorRef<NodeCommand> node;
@@ -207,10 +210,12 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
       SnapshotPace pace,
       AtomicInteger unfinished,
       ActorRef<NodeCommand> node,
-      LongSupplier monotonicNanos) {
+      LongSupplier monotonicNanos,
+      Runnable writeResults) {
     super(context);
     this.context = context;
     this.applier = applier;
+    this.writeResults = writeResults;
     this.pace = pace;
     this.unfinished = unfinished;
     this.node = node;
@@ -230,14 +235,19 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   static Applier applier(
-      RaftNodeSettings settings, SnapshotFiles files, SnapshotPace pace, EffectWatch effects) {
+      RaftNodeSettings settings,
+      SnapshotFiles files,
+      SnapshotPace pace,
+      EffectWatch effects,
+      ResultHistory history) {
     StateMachine machine = settings.stateMachine();
     return new Applier(
         new ApplicationMachine(
             machine, machine.newestVersion(), pace, settings.group(), settings.gate()),
         new Files(files, pace),
         settings.group(),
-        effects);
+        effects,
+        history);
   }
 
   /** Creates the applier of a witness, which has no state. */
@@ -255,9 +265,12 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
       SnapshotPace pace,
       AtomicInteger unfinished,
       ActorRef<NodeCommand> node,
-      LongSupplier monotonicNanos) {
+      LongSupplier monotonicNanos,
+      Runnable writeResults) {
     return Behaviors.setup(
-        context -> new StateMachineActor(context, applier, pace, unfinished, node, monotonicNanos));
+        context ->
+            new StateMachineActor(
+                context, applier, pace, unfinished, node, monotonicNanos, writeResults));
   }
 
   /** Returns the behaviour that writes captured states in the background. */
@@ -293,9 +306,12 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
   /**
    * Aborts any snapshot being written, which could otherwise delay the member's stop by minutes.
+   * Records the last results and the state, because the next start may be that of another build.
    */
   private Behavior<Command> onStop() {
     pace.stop();
+    applier.noteState();
+    writeResults.run();
     return this;
   }
 

@@ -4,9 +4,9 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.CheckedState;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.SlowQueries;
 import io.pekkoraft.machine.UnreadableCommands;
-import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import java.util.ArrayDeque;
@@ -126,8 +126,8 @@ final class StateMachinePort {
     return applier.effects().trouble();
   }
 
-  VerdictInStore verdictInStore() {
-    return applier.verdictInStore();
+  ResultHistory results() {
+    return applier.results();
   }
 
   long storedBytes() {

@@ -21,6 +21,7 @@ import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -57,7 +58,8 @@ public final class Applier {
   /** The state machine's own store, or null if the state is only in memory. */
   private final @Nullable OwnStore store;
 
-  private final VerdictInStore verdictInStore = new VerdictInStore();
+  private final ResultHistory history;
+  private final ResultRecorder results;
 
   private final EffectWatch effects;
 
@@ -79,18 +81,25 @@ public final class Applier {
 
   /** Creates an applier for a state machine that requests no effects. */
   public Applier(MachineAdapter machine, SnapshotFileAccess files, GroupIdentity group) {
-    this(machine, files, group, new EffectWatch(() -> 0));
+    this(machine, files, group, new EffectWatch(() -> 0), new ResultHistory());
   }
 
   public Applier(
-      MachineAdapter machine, SnapshotFileAccess files, GroupIdentity group, EffectWatch effects) {
+      MachineAdapter machine,
+      SnapshotFileAccess files,
+      GroupIdentity group,
+      EffectWatch effects,
+      ResultHistory history) {
     this.effects = effects;
+    this.history = history;
+    this.results = new ResultRecorder(machine, history);
     this.machine = machine;
     this.files = files;
     this.writing = new StateWriting(machine, files);
     DurableState durable = machine.store();
     this.answers = new QueryAnswers(machine, durable);
-    this.store = durable == null ? null : new OwnStore(durable, machine, group, verdictInStore);
+    this.store =
+        durable == null ? null : new OwnStore(durable, machine, group, history.verdictInStore());
   }
 
   /**
@@ -118,9 +127,16 @@ public final class Applier {
     return store == null ? 0 : store.sizeBytes();
   }
 
-  /** Returns the verdict that the state machine's store keeps, if it has a store. Thread-safe. */
-  public VerdictInStore verdictInStore() {
-    return verdictInStore;
+  /** Returns the hashes of the results. Thread-safe. */
+  public ResultHistory results() {
+    return history;
+  }
+
+  /** Records a digest of the whole state, which takes time in proportion to its size. */
+  public void noteState() {
+    if (stopped == null) {
+      results.noteState();
+    }
   }
 
   /**
@@ -169,8 +185,8 @@ public final class Applier {
       initialState = new SnapshotSource.Live(machine, own).inMemory();
     }
     Set<Long> skipped = SkippedEntry.indexesIn(entries);
-    int[] results = new int[entries.size()];
-    boolean hasResults = skipped.isEmpty(); // a skip can make members' results differ
+    long firstSkipped = skipped.isEmpty() ? Long.MAX_VALUE : Collections.min(skipped);
+    long lastSkip = skipped.isEmpty() ? 0 : lastSkipIn(entries);
     for (int i = 0; i < entries.size(); i++) {
       LogEntry entry = entries.get(i);
       if (stopped == null && store != null && store.isOpen()) {
@@ -182,7 +198,6 @@ public final class Applier {
               new NodeCommand.StateMachineFailed(entry.index(), new StateLostException(wrong));
         } else if (entry.index() <= store.index()) {
           advancePastStored(entry, requests.get(i));
-          hasResults = false;
           continue;
         }
       }
@@ -204,15 +219,15 @@ public final class Applier {
           failure = new NodeCommand.StateMachineFailed(entry.index(), explainApply(entry, e));
         }
       }
+      boolean isSettled = entry.index() < firstSkipped || entry.index() >= lastSkip;
+      if (stopped == null && !results.record(entry, result, isSettled)) {
+        ResultChangedException changed = new ResultChangedException();
+        stopped = changed.getMessage() + " (entry " + entry.index() + ")";
+        failure = new NodeCommand.StateMachineFailed(entry.index(), changed);
+        ofSession = null;
+      }
       if (stopped == null) {
         appliedIndex = entry.index();
-        try {
-          results[i] = hash(result);
-        } catch (Throwable e) {
-          UserCode.rethrowIfFatal(e);
-          LOG.warn("hashOfState threw, so the members' states are not compared this time", e);
-          hasResults = false;
-        }
         appliedHash = entry.hash();
         machine.applied(entry, result);
       }
@@ -226,7 +241,7 @@ public final class Applier {
     if (stopped != null || entries.isEmpty()) {
       return failure;
     }
-    return applied(hasResults ? results : NO_RESULTS);
+    return applied();
   }
 
   private Throwable explainApply(LogEntry entry, Throwable thrown) {
@@ -242,14 +257,12 @@ public final class Applier {
     return new TableFullException(thrown);
   }
 
-  private int hash(byte[] result) {
-    VaryingResults varying = machine.varyingResults();
-    long hash =
-        varying == null ? ChainHash.xxh64(result, 0, result.length, 0) : varying.digestOf(result);
-    if (appliedIndex % ResultHashes.BLOCK == 0) {
-      hash ^= machine.stateHash();
-    }
-    return Long.hashCode(hash);
+  private static long lastSkipIn(List<LogEntry> entries) {
+    return entries.stream()
+        .filter(entry -> entry.kind() == LogEntry.Kind.SKIP)
+        .mapToLong(LogEntry::index)
+        .max()
+        .orElse(0);
   }
 
   // --- state machines with their own store
@@ -257,7 +270,8 @@ public final class Applier {
   /** Opens the store before the first entry is applied, if no snapshot was restored. */
   private @Nullable NodeCommand open(OwnStore of, List<LogEntry> entries) {
     try {
-      resetToLastCommit(of, 0, ChainHash.EMPTY);
+      StatePosition found = resetToLastCommit(of, 0, ChainHash.EMPTY);
+      history.resume(found.index(), found.hash());
       return null;
     } catch (Throwable e) {
       stopped = "the state machine's store cannot be used: " + e;
@@ -316,13 +330,12 @@ public final class Applier {
         appliedIndex = index;
         appliedHash = snapshot.chainHash();
         stopped = null;
+        history.resume(found.index(), found.hash());
         // If the store was written before the group was recovered, restored or formed again, commit
         // it under the group's new identity now. Until then, only a matching log entry proves that
         // the store belongs to this group, and compaction may delete that entry.
         NodeCommand marked = from.isOfThisGroup() ? null : commit(from);
-        return marked instanceof NodeCommand.StateMachineFailed
-            ? marked
-            : applied(NO_RESULTS, index);
+        return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(index);
       }
       if (!snapshot.hasState()) {
         return failed(
@@ -405,14 +418,14 @@ public final class Applier {
         : List.of();
   }
 
-  private NodeCommand.Applied applied(int[] results) {
-    return applied(results, appliedIndex + 1);
+  private NodeCommand.Applied applied() {
+    return applied(appliedIndex + 1);
   }
 
   /**
    * @param heldFrom the lowest index at which the store's last commit is reported as held
    */
-  private NodeCommand.Applied applied(int[] results, long heldFrom) {
+  private NodeCommand.Applied applied(long heldFrom) {
     unreadable = own.unreadableCommands();
     effects.show(own.effects());
     keyRoom = own.sessions().keyRoom(machine.varyingResults());
@@ -424,7 +437,7 @@ public final class Applier {
         own.dueNanos(),
         own.effectIndex(),
         own.version(),
-        results,
+        NO_RESULTS,
         ahead == null ? 0 : ahead.index(),
         ahead == null ? 0 : ahead.hash(),
         own.epoch(),
@@ -516,7 +529,7 @@ public final class Applier {
   private NodeCommand restoreFile(SnapshotDescriptor snapshot) {
     try (InputStream in =
         files.open(new SnapshotFile(snapshot.file(), snapshot.length(), snapshot.contentHash()))) {
-      return restore(snapshot.index(), in);
+      return restore(snapshot.index(), snapshot.chainHash(), in);
     } catch (IOException e) {
       if (TransientIoException.isCauseOf(e)) {
         return failed(snapshot.index(), e);
@@ -535,10 +548,10 @@ public final class Applier {
     if (state == null) {
       return failed(0, new IOException("the state before the first command could not be written"));
     }
-    return restore(0, new ByteArrayInputStream(state));
+    return restore(0, ChainHash.EMPTY, new ByteArrayInputStream(state));
   }
 
-  private NodeCommand restore(long index, InputStream in) {
+  private NodeCommand restore(long index, long chainHash, InputStream in) {
     try {
       SessionSnapshot.Parts parts = SessionSnapshot.read(in);
       UnknownVersionException.check(parts.own().version(), machine);
@@ -552,7 +565,8 @@ public final class Applier {
       effectRunner = new EffectRunner(); // the same id may now denote a different effect
       appliedIndex = index;
       stopped = null;
-      return applied(NO_RESULTS);
+      history.restored(index, chainHash);
+      return applied();
     } catch (Throwable e) {
       return failed(index, explainRestore(e));
     }

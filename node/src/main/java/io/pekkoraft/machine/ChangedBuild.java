@@ -1,8 +1,8 @@
 package io.pekkoraft.machine;
 
 /**
- * The advice for the two ways in which a changed build of the application harms a running group.
- * The log, the status and the failures of requests all take it from here.
+ * The advice for the ways in which a changed build of the application harms a running group. The
+ * log, the status and the failures of requests all take it from here.
  *
  * <p>A member does not know which build it or any other member runs, so the advice names the
  * conditions, and the operator decides. None of these texts is part of a command's result, so they
@@ -25,18 +25,23 @@ public final class ChangedBuild {
           + PAGE;
 
   /**
-   * For members whose results differ. The earlier build gave the results that clients have seen,
-   * whichever build has the majority now. But a build without the version in force would stop every
-   * member, and one that passes over a command would drop that command's confirmed result.
+   * For a member whose results differ from its peers'. Its own past does not bind it, so the build
+   * that the others run heals it.
    */
   public static final String RESULTS_DIFFER =
-      "If you have just changed the code, that is the likely cause: stop the rollout, and go back"
-          + " to the earlier build on all members, one at a time, even if the new build has the"
-          + " majority or a member is not ready. Then make the change in a new version of the state"
-          + " machine. But do not go back to a build that lacks the version in force, and go on"
-          + " with the rollout if a TypedStateMachine has logged a command that it cannot read."
-          + " The state machine may also not be deterministic. Empty no data directory until you"
-          + " know which state is right"
+      "If you have just changed the code, that is the likely cause: stop the rollout, and restart"
+          + " this member with the build that the ready members run. Make such a change in a new"
+          + " version of the state machine. The state machine may also not be deterministic. Empty"
+          + " no data directory until you know which state is right"
+          + PAGE;
+
+  /** For a member whose results differ from its own past, which clients may have seen. */
+  public static final String PAST_DIFFERS =
+      "if you have just changed the code, stop the rollout, and go back to the earlier build. Then"
+          + " make the change in a new version of the state machine. The state machine may also not"
+          + " be deterministic. If you mean to change confirmed results, raise"
+          + " pekko-raft.results-revision on all members. Skip no command, and empty no data"
+          + " directory"
           + PAGE;
 
   private ChangedBuild() {}

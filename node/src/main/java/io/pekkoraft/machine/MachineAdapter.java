@@ -5,6 +5,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.FileBackedState;
+import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
@@ -40,6 +41,17 @@ public interface MachineAdapter {
   /** Returns whether the state machine is a {@link io.pekkoraft.api.TypedStateMachine}. */
   default boolean isTyped() {
     return false;
+  }
+
+  /** Returns the hash of the result of the entry that was just applied. */
+  default long digestOf(byte[] result) {
+    return ChainHash.xxh64(result, 0, result.length, 0);
+  }
+
+  /** Returns the digests of the state machine's values, or null if its bytes are compared. */
+  default @Nullable ComparedByValue comparedByValue() {
+    VaryingResults varying = varyingResults();
+    return varying == null ? null : varying.digests();
   }
 
   /** Switches the state machine to the given version. */

@@ -3,14 +3,16 @@ package io.pekkoraft.machine;
 /**
  * Implemented by a state machine whose members may encode the same result differently, for example
  * because they use a serializer. Replicated decisions must not depend on those bytes or their
- * length. So {@link ResultHashes} compares a digest, and the {@link SessionTable} ignores the sizes
- * of stored results when it admits commands.
+ * length. So members compare {@link #digests}, and the {@link SessionTable} ignores the sizes of
+ * stored results when it admits commands.
  */
 public interface VaryingResults {
 
+  ComparedByValue digests();
+
   /**
-   * Returns a digest that is the same for all encodings of one result. For a log entry without a
-   * command, {@code result} is empty.
+   * Returns a rough digest of a stored result, for which neither the order of its bytes nor the
+   * text of a failure counts.
    */
   long digestOf(byte[] result);
 

@@ -13,8 +13,8 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public enum Feature {
-  /** Heartbeats carry hashes of command results in {@link PeerMessage.Heartbeat#results}. */
-  RESULTS(0),
+  // The numbers 0, 5 and 8 belonged to earlier ways to compare results.
+
   /** The messages by which a follower fetches a snapshot: {@link PeerMessage.AboutSnapshots}. */
   FETCHED_SNAPSHOTS(1),
 
@@ -31,12 +31,6 @@ public enum Feature {
   SLEEP(4),
 
   /**
-   * {@link PeerMessage.Heartbeat#results} holds a separate hash of each command's result, instead
-   * of cumulative hashes that also cover earlier results.
-   */
-  SINGLE_RESULTS(5),
-
-  /**
    * The log entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and the format of the
    * snapshots that are taken after that entry.
    */
@@ -45,12 +39,6 @@ public enum Feature {
   /** The message {@link FlushNotice}, which lets a follower commit entries before the leader. */
   FOLLOWER_COMMIT(7),
 
-  /**
-   * The message {@link Outvoted}, which tells a follower that the results of its state machine
-   * differ from the majority's.
-   */
-  OUTVOTING(8),
-
   /** The message {@link LogEndReport}, with which a member on copied files prepares its vote. */
   LOG_ENDS(9),
 
@@ -58,7 +46,10 @@ public enum Feature {
    * The log entry {@link io.pekkoraft.layout.SessionRequest.StopAtUnreadable}, and the format of
    * the snapshots that are taken after that entry.
    */
-  STOP_AT_UNREADABLE(10);
+  STOP_AT_UNREADABLE(10),
+
+  /** Heartbeats and their replies carry running hashes of all results. */
+  RUNNING_RESULTS(11);
 
   /** The bits of all features of this version, in the form of {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

@@ -281,7 +281,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *     session, or {@link Long#MAX_VALUE} if nothing does
    * @param effectIndex the index of the latest entry with a pending effect, or 0 if there is none
    * @param version the version of the state machine that is active at {@code index}
-   * @param results one result hash for each of the latest entries; empty after a restore
+   * @param results always empty
    * @param heldIndex the last index in the state machine's own store if the store is ahead of
    *     {@code index} or has kept its state in a restore, and otherwise 0. The entry at {@code
    *     heldIndex} is committed, even if this member's commit index is lower

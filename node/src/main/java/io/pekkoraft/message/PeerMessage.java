@@ -302,11 +302,8 @@ public sealed interface PeerMessage extends Carried {
    *     lasts longer
    * @param provenNanos a time on the receiver's clock, or {@link #NOTHING_PROVEN}. Every write that
    *     was confirmed by that time is in the log up to {@code commitIndex}
-   * @param resultsThrough the last entry that {@code results} covers, or 0 if it is empty
-   * @param results a hash of the leader's result for each entry. The list is sent to a follower
-   *     whose results differ. With {@link Feature#SINGLE_RESULTS}, it is also sent shortly after
-   *     either member has restored a snapshot. That member lacks the earlier results, so the usual
-   *     check by one cumulative hash is not possible
+   * @param resultsThrough 0 if {@code results} is empty, and otherwise an index beyond the log
+   * @param results samples of the leader's running hash of results, or none
    * @param durableIndex the last index on the leader's disk. Followers remember it, so that they
    *     notice if the leader later restarts on an older copy of its disk
    * @param sharedIndex the index up to which all members have the committed log. Later entries are
@@ -417,10 +414,10 @@ public sealed interface PeerMessage extends Carried {
    *     machine's durable store
    * @param ownNanos the send time on the follower's clock
    * @param version the newest version that the follower's state machine supports
-   * @param resultHash a hash of the follower's results for the commands up to {@code appliedIndex},
-   *     or 0 if unknown
+   * @param resultHash the running hash of the follower's results at {@code appliedIndex}, or 0 or
+   *     -1 if it has none that the leader can compare
    * @param differsAt the first command whose result is known to differ from the leader's, or 0 if
-   *     there is none
+   *     there is none. With the hash 0, it only asks for samples before that index
    */
   record HeartbeatReply(
       long term,

@@ -168,7 +168,7 @@ public final class LoggingObserver implements NodeObserver {
   public void resultsDiffer(long index, NodeId other) {
     report(
         Level.ERROR,
-        "the command at index %d had a different result here than on %s: the states may differ from there on. %s"
+        "by entry %d, a command has had a different result here than on %s, or has led to another state. %s"
             .formatted(index, other, ChangedBuild.RESULTS_DIFFER));
   }
 

@@ -3,6 +3,7 @@ package io.pekkoraft.replicated;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
+import io.pekkoraft.values.ValueDigest;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -88,20 +89,14 @@ public final class ComparedStates extends Setup {
     }
   }
 
-  /**
-   * Compares by {@code equals} if the state has that method. Otherwise it compares the bytes in any
-   * order, because a serializer may write the elements of equal sets in different orders.
-   */
+  /** Compares the values, because a serializer may write equal states with different bytes. */
   private static boolean areEqual(byte[] one, byte[] other, SerializedValues values) {
     if (Arrays.equals(one, other)) {
       return true;
     }
     try {
-      Object state = values.read("the state", one);
-      return state.equals(values.read("the state", one))
-          ? state.equals(values.read("the state", other))
-          : ReplyLayout.digest(ReplyLayout.replied(one))
-              == ReplyLayout.digest(ReplyLayout.replied(other));
+      return ValueDigest.of(values.read("the state", one))
+          == ValueDigest.of(values.read("the state", other));
     } catch (UnserializableException reportedByRoundTripCheck) {
       return true;
     }

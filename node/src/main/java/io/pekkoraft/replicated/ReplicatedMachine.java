@@ -7,6 +7,7 @@ import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.Printable;
 import io.pekkoraft.machine.ChangedByQueryException;
 import io.pekkoraft.machine.CheckedState;
+import io.pekkoraft.machine.ComparedByValue;
 import io.pekkoraft.machine.LeavesArraysAlone;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.UnreadableCommandException;
@@ -66,6 +67,7 @@ final class ReplicatedMachine<S>
   private final boolean appliesQuickly;
   private final SerializedValues values;
   private final RoundTripCheck roundTrip;
+  private final ValueDigests digests;
   private final ClassLoader loader;
   private final Set<Class<?>> watchedQueries = new HashSet<>();
 
@@ -109,6 +111,7 @@ final class ReplicatedMachine<S>
     roundTrip = new RoundTripCheck(name, values);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
     state = asState(values.copyOfEmptyState(name, empty));
+    digests = new ValueDigests(() -> state);
     String start = "'" + name + "' cannot start: ";
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
     onFinding =
@@ -160,6 +163,11 @@ final class ReplicatedMachine<S>
   @Override
   public boolean appliesQuickly() {
     return appliesQuickly;
+  }
+
+  @Override
+  public ComparedByValue digests() {
+    return digests;
   }
 
   @Override
@@ -239,6 +247,7 @@ final class ReplicatedMachine<S>
     if (comparison != null) {
       comparison.accept(state);
     }
+    digests.replied(update.reply());
     return reply(update.reply());
   }
 

@@ -138,11 +138,11 @@ final class ReplyLayout {
   }
 
   /**
-   * Returns the hash by which members compare replies. The hash ignores the order of the bytes,
-   * because serializers may write the elements of equal sets and maps in different orders. For a
-   * failure, only the kind of reply is hashed, because the text comes from an exception and may
-   * differ between members. The same holds for a reply that some member may have compressed,
-   * because its bytes may also differ between members.
+   * Returns the hash that placeholders and the files of the test kit have for a reply. The hash
+   * ignores the order of the bytes, because serializers may write the elements of equal sets and
+   * maps in different orders. For a failure, only the kind of reply is hashed, because the text
+   * comes from an exception and may differ between members. The same holds for a reply that some
+   * member may have compressed, because its bytes may also differ between members.
    */
   static long digest(byte[] reply) {
     if (is(NOT_KEPT, reply)) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.replicated;
 
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.values.ValueDigest;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

@@ -84,6 +84,6 @@ final class FollowerCommit {
    * show that a majority disagrees with the leader.
    */
   private boolean mustApplyInStep() {
-    return subsystems.results.hashes().differs();
+    return applying.results().isContradicted();
   }
 }

@@ -57,6 +57,7 @@ final class FollowerReplies {
    * @param matched the last index at which this log is known to match the leader's
    */
   void answer(NodeId leader, Heartbeat heartbeat, long matched) {
+    ResultCheck.Report report = results.report(applying.appliedIndex());
     node.send(
         leader,
         new HeartbeatReply(
@@ -70,8 +71,8 @@ final class FollowerReplies {
             node.isWitness() ? 0 : compaction.reportedStateIndex(), // a witness stores no commands
             node.monotonicNanos(),
             node.version(),
-            results.hashes().hashAt(applying.appliedIndex()),
-            results.hashes().differsAt(leader)));
+            report.hash(),
+            report.index()));
   }
 
   /**

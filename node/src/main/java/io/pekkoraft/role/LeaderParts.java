@@ -82,7 +82,7 @@ final class LeaderParts {
             node,
             peers,
             subsystems.requests.placements(),
-            subsystems.results.hashes(),
+            subsystems.applying.results(),
             subsystems.compaction,
             subsystems.stalls,
             clock,

@@ -146,6 +146,6 @@ final class LeaderSleep {
         && parts.replication.durableMatch(follower.follower) == lastIndex
         && follower.appliedIndex() == lastIndex
         && follower.delivery() == null
-        && !follower.results().isLookingForDifference(follower.appliedIndex());
+        && !follower.results().isChanging();
   }
 }

@@ -7,7 +7,6 @@ import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.LogEndReport;
-import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import io.pekkoraft.message.PeerMessage.AboutSleep;
@@ -117,12 +116,6 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   @Override
   public Role onHeartbeatReply(HeartbeatReply reply) {
     return role instanceof Leader leader ? leader.onHeartbeatReply(from(), reply) : role;
-  }
-
-  @Override
-  public Role onOutvoted(Outvoted verdict) {
-    role.subsystems.results.onVerdict(from(), verdict);
-    return role;
   }
 
   @Override

@@ -57,7 +57,7 @@ record StatusReport(Role role, Subsystems subsystems) {
             subsystems.receiver.trouble(),
             subsystems.applying.damage(),
             stopped == null ? "" : stopped.toString(),
-            subsystems.results.hashes().trouble(),
+            subsystems.applying.results().trouble(),
             subsystems.stateTrouble(),
             role instanceof Leader ? subsystems.node.effectTrouble() : "")
         .filter(why -> !why.isEmpty())

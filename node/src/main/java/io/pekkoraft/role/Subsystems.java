@@ -101,7 +101,7 @@ public final class Subsystems {
     rounds = new ElectionRounds(node);
     lateLeader =
         new LateLeaderWatch(node, () -> ownMembership.mayStand() && stalls.canVoteInTime());
-    reads = new Reads(node, ports, applying, results.hashes());
+    reads = new Reads(node, ports, applying, applying.results());
     autopilot = new Autopilot(node);
     sleeping = new Sleeping(node, reads);
     absences = new Absences(node);

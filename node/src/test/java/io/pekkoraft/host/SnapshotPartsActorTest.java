@@ -61,7 +61,13 @@ class SnapshotPartsActorTest {
   private BehaviorTestKit<SnapshotPartsActor.Command> start(long bytesPerSecond) {
     SnapshotBudget budget = new SnapshotBudget(bytesPerSecond, 0, now);
     return BehaviorTestKit.create(
-        SnapshotPartsActor.create(files, node.getRef(), budget, () -> now, null));
+        SnapshotPartsActor.create(
+            files,
+            new ResultWriter(files.results(), 0, ""),
+            node.getRef(),
+            budget,
+            () -> now,
+            null));
   }
 
   @AfterEach

@@ -279,6 +279,11 @@ class SessionTableTest {
 
   /** Returns results of a given size, and declares that their size may differ between members. */
   private static final class Varying extends Witness implements VaryingResults {
+    @Override
+    public ComparedByValue digests() {
+      throw new UnsupportedOperationException();
+    }
+
     private static final byte[] PLACEHOLDER = {7};
     private final byte[] result;
 

@@ -1,6 +1,5 @@
 package io.pekkoraft.role;
 
-import static io.pekkoraft.role.Messages.applied;
 import static io.pekkoraft.role.Messages.header;
 import static io.pekkoraft.role.Messages.heartbeatReply;
 import static io.pekkoraft.role.RoleUnderTest.A;
@@ -41,26 +40,17 @@ class FeatureTest {
 
   @Test
   void result_hashes_are_sent_only_to_a_member_that_supports_them() {
-    leader.deliver(applied(1).dueNanos(0).results(new int[] {7}).build());
+    leader.ports.results().add(leader.state().log().entry(1), 7, true);
 
-    assertThat(resultsSentTo(100, Feature.ALL)).hasSize(1);
-    assertThat(resultsSentTo(101, 0)).isEmpty();
-    assertThat(resultsSentTo(102, Feature.ALL)).hasSize(1);
-  }
-
-  @Test
-  void a_member_of_an_earlier_release_gets_cumulative_hashes_instead_of_one_per_result() {
-    leader.deliver(applied(1).dueNanos(0).results(new int[] {7}).build());
-
-    assertThat(resultsSentTo(100, Feature.ALL)).containsExactly(7);
-    assertThat(resultsSentTo(101, Feature.SINGLE_RESULTS.removeFrom(Feature.ALL)))
-        .containsExactly((int) (7L * 0x9E3779B1L + 1));
+    assertThat(resultsSentTo(100, Feature.ALL)).isNotEmpty();
+    assertThat(resultsSentTo(101, Feature.RUNNING_RESULTS.removeFrom(Feature.ALL))).isEmpty();
+    assertThat(resultsSentTo(102, Feature.ALL)).isNotEmpty();
   }
 
   @Test
   void a_disabled_feature_is_left_out_of_the_feature_bits() {
-    assertThat(Feature.RESULTS.isIn(Feature.ALL)).isTrue();
-    assertThat(Feature.RESULTS.isIn(Feature.allBut(List.of("results", "of-another-version"))))
+    assertThat(Feature.SLEEP.isIn(Feature.ALL)).isTrue();
+    assertThat(Feature.SLEEP.isIn(Feature.allBut(List.of("sleep", "of-another-version"))))
         .isFalse();
   }
 }

@@ -407,7 +407,6 @@ public final class Messages {
     private final long index;
     private long dueNanos = Long.MAX_VALUE;
     private long effectIndex;
-    private int[] results = new int[0];
     private long heldIndex;
     private long heldHash;
     private long epoch;
@@ -424,11 +423,6 @@ public final class Messages {
 
     public AppliedBuilder effectIndex(long value) {
       effectIndex = value;
-      return this;
-    }
-
-    public AppliedBuilder results(int[] value) {
-      results = value;
       return this;
     }
 
@@ -459,7 +453,7 @@ public final class Messages {
           dueNanos,
           effectIndex,
           /* version= */ 1,
-          results,
+          new int[0],
           heldIndex,
           heldHash,
           epoch,

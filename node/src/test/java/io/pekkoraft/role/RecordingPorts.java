@@ -7,7 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
-import io.pekkoraft.machine.VerdictInStore;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -78,6 +78,7 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   public final List<String> alarms = new ArrayList<>();
   final List<RaftStatus.Role> roles = new ArrayList<>();
   public final List<CommandTimes> timed = new ArrayList<>();
+  private final ResultHistory results = new ResultHistory();
   private final Random random = new Random(7);
   public @Nullable Kept kept;
   public int snapshotsAskedFor;
@@ -292,8 +293,8 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   }
 
   @Override
-  public VerdictInStore verdictInStore() {
-    return new VerdictInStore();
+  public ResultHistory results() {
+    return results;
   }
 
   @Override

@@ -52,8 +52,8 @@ class DifferentStateTest {
             "from entry 1024 on, this member's state machine has produced other results than that"
                 + " of "
                 + leader
-                + ", on which a majority agrees. It neither leads nor answers reads. Keep its"
-                + " data");
+                + ". Until it has the results on which a majority agrees, it neither leads nor"
+                + " answers reads. Keep its data");
     assertThat(cluster.status(leader).progress())
         .allMatch(member -> member.differsAt() == (member.member().value().equals(odd) ? 1024 : 0));
     assertThat(cluster.status(leader).reason()).isEmpty();

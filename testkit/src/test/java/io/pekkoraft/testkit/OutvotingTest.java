@@ -8,7 +8,6 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.machine.ChangedBuild;
-import io.pekkoraft.machine.ResultHashes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -147,29 +146,24 @@ class OutvotingTest {
   }
 
   @Test
-  void no_member_is_outvoted_when_a_restarted_member_forgets_that_its_state_differed() {
+  void members_stay_out_after_their_states_have_come_to_agree_again() {
     lead(a);
     compareStates(0, 1, 2);
     compareStates(0, 0, 0);
 
-    restart(b);
-    compareStates(0, 0, 0);
-    compareStates(0, 0, 0);
-
-    assertThat(notReady()).isEmpty();
+    assertThat(notReady()).containsExactly(b, c);
   }
 
   @Test
-  void the_group_keeps_a_leader_when_an_outvoted_member_becomes_part_of_the_majority() {
+  void an_outvoted_member_stays_out_when_the_others_come_to_differ_too() {
     lead(a);
     compareStates(0, 1, 0);
     assertThat(notReady()).containsExactly(b);
-    compareStates(0, 0, 0);
 
     compareStates(0, 1, 1);
 
-    assertThat(notReady()).containsExactly(a);
-    assertThat(cluster.awaitLeader()).isNotEqualTo(a);
+    assertThat(notReady()).containsExactly(b, c);
+    assertThat(cluster.awaitLeader()).isEqualTo(a);
   }
 
   @Test
@@ -217,7 +211,7 @@ class OutvotingTest {
   }
 
   @Test
-  void a_single_voter_does_not_outvote_its_learners() {
+  void learners_are_held_to_the_results_of_a_single_voter() {
     lead(a);
     cluster.awaitChanged(cluster.changeMembers(a, List.of(a), List.of(b, c)));
 
@@ -226,6 +220,7 @@ class OutvotingTest {
     assertThat(cluster.status(b).reason())
         .contains("other results than that of " + a + ". ")
         .endsWith(ChangedBuild.RESULTS_DIFFER);
+    assertThat(notReady()).containsExactly(b, c);
   }
 
   private void lead(String member) {
@@ -254,7 +249,7 @@ class OutvotingTest {
     String leader = cluster.awaitLeader();
     do {
       cluster.call(leader, new byte[20]);
-    } while (cluster.appliedIndex(leader) % ResultHashes.BLOCK != 0);
+    } while (cluster.appliedIndex(leader) % 1024 != 0);
   }
 
   private Machine machine(String member) {

@@ -11,6 +11,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.ResultChangedException;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.DataInputStream;
@@ -209,8 +210,9 @@ final class ContradictedMemberTest {
   }
 
   private void contradictC() {
-    write(COUNT);
     rollOut("c");
+    write(COUNT);
+    settle();
     assertThat(counts()).containsExactly("1", "1", OUT);
   }
 
@@ -302,31 +304,18 @@ final class ContradictedMemberTest {
     assertThat(counts()).containsExactly("1", "1", "1");
   }
 
-  /** The member with the right code has a snapshot, so it cannot compute the result again. */
-  @ParameterizedTest
-  @ValueSource(strings = {"c b a", "a b c", "b,c", "a,b,c"})
-  void the_right_member_returns_when_a_rollout_that_has_outvoted_it_is_rolled_back(String order) {
+  @Test
+  void a_rollout_that_goes_on_stops_at_the_next_member_and_the_first_stays_out() {
     contradictC();
-    lead("a");
+    group.cluster.expectError(ResultChangedException.class);
     rollOut("b");
-    assertThat(counts()).containsExactly(OUT, "10", "10");
-    assertThat(RaftHealth.of(group.status("a")).reason())
-        .contains("go back to the earlier build on all members", "the new build has the majority")
-        .contains("lacks the version in force", "go on with the rollout if a TypedStateMachine");
-    writeOthers(order.equals("a,b,c") ? 4200 : 0, 1);
-    snapshot("a");
+    assertThat(counts()).containsExactly("1", OUT, OUT);
 
     edited.clear();
-    for (String together : order.split(" ", -1)) {
-      restart(together.split(",", -1));
-    }
+    restart("c");
+    restart("b");
 
     assertThat(counts()).containsExactly("1", "1", "1");
-    for (String id : group.cluster.names()) {
-      if (group.status(id).reason().contains("restart this member to clear this report")) {
-        restart(id);
-      }
-    }
     assertThat(group.cluster.names())
         .allSatisfy(id -> assertThat(group.status(id).reason()).isEmpty());
   }
@@ -355,9 +344,9 @@ final class ContradictedMemberTest {
 
   /** The database of c gets the wrong count before any other member can contradict it. */
   private void commitWrongCountUnnoticed() {
+    group.cluster.configure("c", "pekko-raft.without-features = [running-results]");
     rollOut("c");
-    group.cluster.crash("b");
-    group.ask("a", member -> member.propose(COUNT, ThreeMembers.TIMEOUT));
+    write(COUNT);
     settle();
     snapshot("c");
     assertThat(countAt("c")).isEqualTo("10");
@@ -383,7 +372,8 @@ final class ContradictedMemberTest {
       if (committed.equals("before a failed commit")) {
         failsOneCommit.add("c");
       }
-      group.cluster.start("b");
+      group.cluster.configure("c", "");
+      restart("c");
       group.cluster.elapse(Duration.ofSeconds(20));
       assertThat(failsOneCommit).isEmpty();
     }
@@ -446,28 +436,23 @@ final class ContradictedMemberTest {
     assertThat(counts()).containsExactly("1", "1", "1");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void the_right_database_serves_again_after_the_majority_is_rolled_back(boolean losesLogFirst) {
+  @Test
+  void results_that_an_edited_majority_has_confirmed_stay_and_its_build_heals_the_rest() {
     useDatabases();
     edited.addAll(List.of("a", "b"));
     restart("a", "b");
     lead("a");
     write(COUNT);
     settle();
-    snapshot("c");
-    assertThat(countAt("c")).isEqualTo(OUT);
-    if (losesLogFirst) {
-      loseLog("c", "empty directory");
-      assertThat(countAt("c")).isEqualTo(OUT);
-    }
+    assertThat(counts()).containsExactly("10", "10", OUT);
 
-    edited.clear();
-    restart("a", "b");
-    assertThat(counts()).containsExactly("1", "1", "1");
-    assertThat(new String(Objects.requireNonNull(databases.get("c")).place(), UTF_8))
-        .doesNotContain("verdict");
-    loseLog("c", "empty directory");
-    assertThat(counts()).containsExactly("1", "1", "1");
+    group.cluster.expectError(ResultChangedException.class);
+    edited.remove("b");
+    restart("b");
+    assertThat(counts()).containsExactly("10", OUT, OUT);
+
+    rollOut("b");
+    rollOut("c");
+    assertThat(counts()).containsExactly("10", "10", "10");
   }
 }

@@ -161,8 +161,9 @@ final class LossyStateTest {
       transfer(group, restored);
       ask(group, restored, new Serve());
       group.cluster.elapse(Duration.ofSeconds(1));
+      assertThat(group.status(restored).reason()).contains("other results");
       assertThat(group.cluster.others(restored))
-          .allSatisfy(at -> assertThat(group.status(at).reason()).contains("other results"));
+          .allMatch(at -> group.status(at).reason().isEmpty());
     }
   }
 
@@ -180,8 +181,8 @@ final class LossyStateTest {
   }
 
   @Test
-  void a_member_that_lacks_the_feature_single_results_causes_no_false_report_of_divergence() {
-    String old = "pekko-raft.without-features = [single-results]";
+  void a_member_of_an_older_release_causes_no_false_report_of_divergence() {
+    String old = "pekko-raft.without-features = [running-results]";
     try (ThreeMembers group = new ThreeMembers(kit.config("b", old).toleratingLossyStates())) {
       for (String restored : group.cluster.names()) {
         ask(group, restored, new Close());
@@ -376,7 +377,7 @@ final class LossyStateTest {
   }
 
   @Test
-  void every_member_is_ready_and_may_lead_when_no_majority_agrees_on_the_results() {
+  void only_the_leader_serves_when_no_majority_agrees_on_the_results() {
     AtomicInteger started = new AtomicInteger();
     var pickers =
         ApplicationTestKit.of(
@@ -389,15 +390,13 @@ final class LossyStateTest {
       group.cluster.elapse(Duration.ofSeconds(1));
       assertOutvoted(group, "c");
 
-      for (String next : group.cluster.names()) {
-        group.ask("a", member -> member.propose(new byte[] {1, 2, 3}, ThreeMembers.TIMEOUT));
-        group.cluster.elapse(Duration.ofSeconds(1));
-        transfer(group, next);
-        group.cluster.elapse(Duration.ofSeconds(1));
+      String leader = leader(group);
+      group.ask("a", member -> member.propose(new byte[] {1, 2, 3}, ThreeMembers.TIMEOUT));
+      group.cluster.elapse(Duration.ofSeconds(3));
 
-        assertThat(leader(group)).isEqualTo(next);
-        assertThat(group.cluster.names()).allMatch(at -> RaftHealth.of(group.status(at)).ready());
-      }
+      assertThat(group.cluster.names())
+          .filteredOn(at -> RaftHealth.of(group.status(at)).ready())
+          .containsExactly(leader);
     }
   }
 }

@@ -46,7 +46,7 @@ class ChangedBuildIT {
   private static final String GO_ON =
       "If this member runs the earlier build, go on with the rollout";
   private static final String GO_BACK_IF_NEW = "Go back only if this member runs the new build";
-  private static final String GO_BACK = "go back to the earlier build on all members";
+  private static final String GO_BACK = "stop the rollout, and go back to the earlier build";
 
   /** The state keeps every reply, so that a rewritten history shows. */
   private static final String TILL =
@@ -136,33 +136,20 @@ class ChangedBuildIT {
     restart(first, "c");
     awaitHealed();
 
-    // The rollout goes on, until the only member with the right state is contradicted.
-    restart(edited, "c");
-    awaitAdvice(GO_BACK, "c");
-    restart(edited, "b");
-    awaitAdvice(GO_BACK, "a");
+    // The rollout goes on, and each further member stops by itself.
+    restart(edited, "c", "b");
+    awaitAdvice(GO_BACK, "b", "c");
     assertThat(raft("health")).contains(GO_BACK);
+    assertThat(state("a")).isEqualTo(confirmedState());
     restart(first, "c", "b");
     awaitHealed();
-    clearReports(first);
 
-    // The rollout reaches all members, which then agree on a rewritten history.
-    restart(edited, "a", "b", "c");
-    IDS.forEach(id -> await(id, "health", "is ready"::equals));
-    assertThat(state("a")).isNotEqualTo(confirmedState());
+    // All members get the edit at once.
+    IDS.forEach(id -> processes.get(id).terminate());
+    IDS.forEach(id -> processes.get(id).awaitEnd());
+    IDS.forEach(id -> start(edited, id));
+    awaitAdvice(GO_BACK, "a", "b", "c");
     restart(first, "a", "b", "c");
-    awaitHealed();
-    clearReports(first);
-  }
-
-  /** Restarts the members that ask for it, after which the group must be healthy. */
-  private void clearReports(Path build) {
-    for (String id : IDS) {
-      if (ask(processes.get(id), "reason").contains("restart this member to clear this report")) {
-        System.out.println(id + " still reports a difference");
-        restart(build, id);
-      }
-    }
     awaitHealed();
     assertThat(raft("health")).contains("Healthy");
   }

@@ -56,7 +56,7 @@ class MixedVersionsIT {
       throws Exception {
     List<String> released =
         List.of("-cp", ReleaseBuild.build(Release.newest(), directory.resolve("release")));
-    List<String> reduced = List.of("-Dpekko-raft.without-features.0=results");
+    List<String> reduced = List.of("-Dpekko-raft.without-features.0=running-results");
     List<String> later = List.of("-cp", LaterVersion.compile(directory.resolve("later")));
     List<List<String>> versions = List.of(reduced, released, later, List.of());
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);

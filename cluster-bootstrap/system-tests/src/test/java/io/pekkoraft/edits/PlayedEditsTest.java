@@ -4,16 +4,23 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.edits.Builds.Build;
+import io.pekkoraft.machine.ComparedByValue;
+import io.pekkoraft.machine.ProtocolState;
+import io.pekkoraft.machine.UnreadableCommandException;
+import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.RaftTestKit;
+import io.pekkoraft.testkit.workload.StandaloneLog;
 import io.pekkoraft.testkit.workload.StateMachineFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +50,10 @@ final class PlayedEditsTest {
           StateMachineFailure.RULE,
           "I5 all state machines agree",
           "I27 a snapshot holds the state of its index");
+
+  private static final String ONLY_NEW_COMMANDS =
+      "a new (command|enum constant|subtype|field of a command) .*|an int .*"
+          + "|a new field of the state (of Replicated.of|with a wrong).*";
 
   private Builds builds;
 
@@ -74,6 +85,37 @@ final class PlayedEditsTest {
     an_edit_does_harm_if_and_only_if_it_is_labelled_so(edit, "jackson-json");
   }
 
+  /** The other harmful edits show only with a new command, or at the reading of an old one. */
+  @Tag("extended")
+  @ParameterizedTest
+  @MethodSource("io.pekkoraft.edits.Builds#editsAndSerializers")
+  void a_replay_has_other_digests_exactly_if_the_edit_changes_old_effects(
+      Edit edit, String serializer) {
+    Build old = builds.before(edit, serializer);
+    try (Build next = builds.after(edit, serializer)) {
+      boolean isSame = digests(old, old).equals(digests(next, old));
+      assertThat(isSame).isEqualTo(!edit.isHarmful() || edit.name().matches(ONLY_NEW_COMMANDS));
+    }
+  }
+
+  /** Returns the digests of each reply and state, up to the first unreadable command. */
+  private static List<Long> digests(Build build, Build sender) {
+    StateMachine machine = build.definition().stateMachine(build.system());
+    ComparedByValue values = ((VaryingResults) machine).digests();
+    var writer = ReplicatedInternals.commandWriter(sender.definition(), sender.system());
+    List<Long> digests = new ArrayList<>();
+    try {
+      for (Object command : sender.examples()) {
+        var unused = StandaloneLog.apply(new ProtocolState(), machine, 0, writer.apply(command));
+        digests.add(values.takeReplyDigest());
+        digests.add(values.stateDigest(Long.MAX_VALUE));
+      }
+    } catch (UnreadableCommandException stopsTheMember) {
+      return digests;
+    }
+    return digests;
+  }
+
   @Tag("extended")
   @ParameterizedTest
   @MethodSource("io.pekkoraft.edits.Builds#editsAndSerializers")
@@ -99,6 +141,8 @@ final class PlayedEditsTest {
       group.sendExamples();
       try {
         deployment.accept(group);
+      } catch (ShutOut member) {
+        return String.valueOf(member.getMessage());
       } catch (InvariantViolation violation) {
         if (!HARMS.contains(violation.invariant())) {
           throw violation;
@@ -107,6 +151,15 @@ final class PlayedEditsTest {
       }
     }
     return "";
+  }
+
+  /** The members' own comparison has found a difference. */
+  private static final class ShutOut extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    ShutOut(String why) {
+      super(why);
+    }
   }
 
   private static final class Group {
@@ -180,6 +233,12 @@ final class PlayedEditsTest {
       cluster.awaitConverged();
       cluster.members().forEach(this::sendExamplesThrough);
       cluster.awaitConverged();
+      cluster.elapse(Duration.ofMillis(500));
+      for (String member : cluster.members()) {
+        if (cluster.status(member).reason().contains("other results than")) {
+          throw new ShutOut(member + " " + cluster.status(member).reason());
+        }
+      }
     }
 
     private void sendExamplesThrough(String member) {

@@ -27,6 +27,10 @@ class Ledger implements StateMachine {
   /** Whether this instance was restored from a snapshot. */
   boolean wasRestored;
 
+  /** Whether the present state has given a reply that only an {@link EditedBuild} gives. */
+  boolean hasGivenEditedReply;
+
+  private final long editedThrough;
   private final Run run;
   private final Node node;
   private final History history;
@@ -54,6 +58,7 @@ class Ledger implements StateMachine {
   Ledger(Run run, Node node, History history, Era era, Duration timer) {
     this.run = run;
     this.node = node;
+    this.editedThrough = node.editedThrough;
     this.history = history;
     this.era = era;
     this.timer = timer;
@@ -91,6 +96,10 @@ class Ledger implements StateMachine {
     }
     state = history.apply(state, command.id(), version);
     era.add(state, node);
+    if (context.index() <= editedThrough) {
+      hasGivenEditedReply = true;
+      return new byte[Long.BYTES];
+    }
     return hash();
   }
 
@@ -197,6 +206,7 @@ class Ledger implements StateMachine {
   public void restore(InputStream in) throws IOException {
     state = history.state(new DataInputStream(in).readLong());
     wasRestored = true;
+    hasGivenEditedReply = false;
     reportState("a snapshot");
     if (state != State.EMPTY) {
       run.story.reached(Situation.SNAPSHOT_RESTORED);

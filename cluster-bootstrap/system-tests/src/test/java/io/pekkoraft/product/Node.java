@@ -29,6 +29,9 @@ final class Node {
   boolean joins;
   int newestVersion = 1;
 
+  /** The node's build gives other replies to the commands up to this index. */
+  long editedThrough;
+
   /** The setting {@code pekko-raft.total-retained-log-bytes}. */
   String totalLogBytes = "auto";
 

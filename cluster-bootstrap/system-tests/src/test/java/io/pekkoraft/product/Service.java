@@ -84,6 +84,10 @@ final class Service {
         continue;
       }
       RaftStatus status = process.status(group);
+      run.require(
+          !status.reason().contains("other results than"),
+          Invariant.TRUE_ANSWERS,
+          () -> node + " raises a false alarm: " + status.reason());
       if (node.runs(group)
           && (status.role() == RaftStatus.Role.FAILED || status.stopped() != null)) {
         run.story.tell("the operator restarts " + node + ": " + status.reason());

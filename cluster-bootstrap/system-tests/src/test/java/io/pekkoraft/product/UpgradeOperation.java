@@ -10,6 +10,9 @@ final class UpgradeOperation implements Operation {
 
   @Override
   public void perform(Run run) {
+    if (run.mix.stream("edited build").nextBoolean()) {
+      EditedBuild.rollOutAndBack(run);
+    }
     for (Node node : run.deployment.members()) {
       node.newestVersion++;
       run.story.tell(node + " restarts with version " + node.newestVersion);

@@ -7,7 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ChangedBuild;
 import io.pekkoraft.machine.ChangedByQueryException;
 import io.pekkoraft.machine.LocalFailure;
-import io.pekkoraft.machine.ResultHashes;
+import io.pekkoraft.machine.ResultChangedException;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.StoreNotOpenedException;
 import io.pekkoraft.machine.UnknownVersionException;
@@ -59,7 +59,7 @@ final class ApplyFailure {
   private static final int LONGEST_RETRY_PAUSE = 8;
 
   private final NodeContext node;
-  private final ResultHashes results;
+  private final OwnResults results;
 
   private @Nullable StoppedApplying stopped;
 
@@ -75,10 +75,7 @@ final class ApplyFailure {
   private long failedAtNanos;
   private long resumedAtNanos;
 
-  /**
-   * True if a peer's snapshot cannot help, because a newer state machine or another store is
-   * needed.
-   */
+  /** True if a peer's snapshot cannot help, because another build or another store is needed. */
   private boolean needsOperator;
 
   private boolean isTransient;
@@ -93,7 +90,7 @@ final class ApplyFailure {
    */
   private boolean mayBeCommand;
 
-  ApplyFailure(NodeContext node, ResultHashes results) {
+  ApplyFailure(NodeContext node, OwnResults results) {
     this.node = node;
     this.results = results;
   }
@@ -165,13 +162,13 @@ final class ApplyFailure {
   /**
    * Returns the minimum index of the snapshot to request from a peer, or 0 to request none. After
    * an exception of the state machine, a snapshot is requested only when the backoff has expired or
-   * the log is full. An outvoted member requests none then, because its state may be the only right
-   * one.
+   * the log is full. A contradicted member requests none then, because its state may be the only
+   * right one.
    *
    * @param base the index of the most recently restored state
    */
   long awaitsStateAt(long base, Applying.Listener listener) {
-    if (awaitsStateAt > 0 || stopped == null || !canBeHelped(base) || results.isOutvoted()) {
+    if (awaitsStateAt > 0 || stopped == null || !canBeHelped(base) || results.isContradicted()) {
       return awaitsStateAt;
     }
     boolean isDue = node.monotonicNanos() - failedAtNanos >= pauseNanos(threw);
@@ -196,7 +193,8 @@ final class ApplyFailure {
   void threw(long index, long base, Throwable cause) {
     failedAtNanos = node.monotonicNanos();
     threw = failedAtNanos - resumedAtNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
-    needsOperator = cause instanceof UnknownVersionException;
+    needsOperator =
+        cause instanceof UnknownVersionException || cause instanceof ResultChangedException;
     lost = cause instanceof StateLostException ofState ? ofState : null;
     boolean isOfQuery = cause instanceof ChangedByQueryException;
     isTransient =
@@ -253,6 +251,9 @@ final class ApplyFailure {
     if (cause instanceof StoreNotOpenedException) {
       return "fix the problem that prevents the store from opening, and restart this member. No"
           + " command is at fault";
+    }
+    if (cause instanceof ResultChangedException) {
+      return ChangedBuild.PAST_DIFFERS;
     }
     if (needsOperator) {
       return "restart this member with a state machine that supports that version";

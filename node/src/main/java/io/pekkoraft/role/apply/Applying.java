@@ -7,7 +7,6 @@ import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.DamageFoundException;
-import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.TableFullException;
 import io.pekkoraft.machine.UnprovenStoreException;
@@ -70,7 +69,7 @@ public final class Applying {
   private final LogLoader loader;
   private final ApplyFailure failure;
   private final LogBeforeStore logBeforeStore;
-  private final ResultHashes results = new ResultHashes();
+  private final OwnResults results;
 
   /** Whether the most recently restored state is a snapshot that another member has just sent. */
   private boolean isReceived;
@@ -139,6 +138,7 @@ public final class Applying {
     this.ports = ports;
     this.requests = requests;
     this.loader = new LogLoader(node, ports, this::skips);
+    this.results = new OwnResults(ports.results());
     this.failure = new ApplyFailure(node, results);
     this.logBeforeStore = new LogBeforeStore(node);
   }
@@ -149,7 +149,7 @@ public final class Applying {
   }
 
   /** Returns the hashes of this member's results, and the verdict on them. */
-  public ResultHashes results() {
+  public OwnResults results() {
     return results;
   }
 
@@ -313,6 +313,7 @@ public final class Applying {
 
   /** Replaces the state with a received snapshot. */
   public void replaceState(SnapshotDescriptor snapshot) {
+    results.history().expectForeignState(snapshot.index());
     ports.restore(snapshot);
     restored(snapshot.index());
     isReceived = true;
@@ -322,7 +323,6 @@ public final class Applying {
   boolean confirmsReceivedState(NodeCommand.Applied applied) {
     return isReceived
         && applied.index() == base
-        && applied.results().length == 0
         && applied.heldIndex() == 0; // a store that reaches the snapshot keeps its state
   }
 

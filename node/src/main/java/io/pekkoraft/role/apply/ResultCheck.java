@@ -3,56 +3,71 @@ package io.pekkoraft.role.apply;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.ChangedBuild;
-import io.pekkoraft.machine.ResultHashes;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
-import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.request.Forwards;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects commands whose results on this member differ from those on the leader. The member is
- * <em>outvoted</em> if the leader then reports that a majority agrees on a result that differs from
- * this member's. This class keeps that verdict on disk, in a file and as a {@link VerdictInStore},
- * and {@link ResultHashes} says when it ends.
+ * Compares a follower's running hash with the {@link ResultSamples} of its leader, and keeps the
+ * verdict of {@link OwnResults} on disk, in a file and as a {@link VerdictInStore}.
  */
 public final class ResultCheck {
   /**
-   * An outvoted member does not stand for election until the leader has been silent for this many
-   * election timeouts.
+   * A contradicted member does not stand for election until the leader has been silent for this
+   * many election timeouts.
    */
   private static final int YIELD_ELECTION_TIMEOUTS = 4;
+
+  /** Hashes from before the snapshot are kept for lagging members, but not more than this. */
+  private static final int MAX_KEPT_FOR_OTHERS = 1 << 20;
+
+  /** The relation of this member's running hash to that of the present leader. */
+  private enum Relation {
+    COMPARABLE,
+    OTHER_ORIGIN,
+    OTHER_REVISION,
+    OLDER_RELEASE
+  }
+
+  /**
+   * The fields of a heartbeat's reply.
+   *
+   * @param index the first known difference, or the index before which samples are wanted, or 0
+   */
+  public record Report(int hash, long index) {}
+
+  private record Told(NodeId leader, ResultSamples samples) {}
 
   private final NodeContext node;
   private final NodePorts ports;
   private final Applying applying;
-  private final ResultHashes hashes;
-
-  private final long ownFeatures;
+  private final OwnResults own;
+  private final ResultHistory history;
   private final Forwards forwards;
 
-  /**
-   * The latest result hashes from the leader. They are kept until this member has applied all the
-   * entries that they cover.
-   */
-  private @Nullable LeaderResults ahead;
+  /** Samples that wait until this member has applied their newest entry. */
+  private @Nullable Told ahead;
 
-  private long comparedTerm;
+  private long term;
+  private Relation relation = Relation.OLDER_RELEASE;
+  private boolean hasCompared;
 
   /** The verdict that was last passed to the disk. */
   private @Nullable StoredVerdict stored;
 
   /**
-   * The index of a received snapshot that has replaced the state of this outvoted member, until
+   * The index of a received snapshot that has replaced the state of this contradicted member, until
    * that is durable. Otherwise 0.
    */
   private long replacedAt;
@@ -60,20 +75,13 @@ public final class ResultCheck {
   /** Whether the state machine has reported a state in this run, so that its store is open. */
   private boolean hasState;
 
-  private record LeaderResults(NodeId leader, Heartbeat heartbeat) {}
-
   public ResultCheck(NodeContext node, NodePorts ports, Applying applying, Forwards forwards) {
     this.node = node;
     this.ports = ports;
     this.applying = applying;
-    this.hashes = applying.results();
-    this.ownFeatures = ports.features();
+    this.own = applying.results();
+    this.history = own.history();
     this.forwards = forwards;
-  }
-
-  /** Returns the hashes of this member's recent results. */
-  public ResultHashes hashes() {
-    return hashes;
   }
 
   /**
@@ -83,36 +91,38 @@ public final class ResultCheck {
   public void recovered(RecoveredLog log) {
     StoredVerdict verdict = ports.storedVerdict();
     stored = verdict;
-    if (verdict != null && !log.fresh() && !hasReceivedStateAfter(verdict, log)) {
+    if (log.fresh() || (verdict != null && hasReceivedStateAfter(verdict, log))) {
+      history.forget();
+    } else if (verdict != null) {
       resume(verdict);
     }
+    followVerdict();
   }
 
   private void resume(StoredVerdict verdict) {
-    hashes.resume(verdict);
+    own.setVerdict(verdict);
     tellStore();
-    forwards.distrustOwnResults(true);
-    hashes.outvotedBy().stream()
+    verdict.majority().stream()
         .findFirst()
         .ifPresent(other -> node.observer().resultsDiffer(verdict.index(), other));
   }
 
   /** Takes over the verdict in a store that has outlived the data directory. */
   private void resumeVerdictOfStore() {
-    StoredVerdict verdict = ports.verdictInStore().committed();
-    if (verdict != null && !hashes.isOutvoted()) {
+    StoredVerdict verdict = history.verdictInStore().committed();
+    if (verdict != null && !own.isContradicted()) {
       resume(verdict);
       node.observer()
           .alarm(
-              "the state machine's store has a result that a majority has contradicted. "
+              "the state machine's store has a result that other members have contradicted. "
                   + ChangedBuild.RESULTS_DIFFER
-                  + ". If the majority is right, stop this member, move the store aside, and start"
+                  + ". If the others are right, stop this member, move the store aside, and start"
                   + " the member with an empty store and an empty data directory");
     }
   }
 
   private void tellStore() {
-    ports.verdictInStore().setInForce(replacedAt > 0 ? null : hashes.verdict());
+    history.verdictInStore().setInForce(replacedAt > 0 ? null : own.verdict());
   }
 
   /** A snapshot that includes a result which this member has computed must have come later. */
@@ -127,19 +137,30 @@ public final class ResultCheck {
   public void check() {
     if (replacedAt > 0 && node.durableIndex() >= replacedAt) {
       replacedAt = 0;
-      hashes.liftVerdict();
+      own.setVerdict(null);
     }
-    if (!Objects.equals(stored, hashes.verdict())) {
-      stored = hashes.verdict();
+    if (!Objects.equals(stored, own.verdict())) {
+      stored = own.verdict();
       ports.storeVerdict(stored);
       if (hasState) {
         tellStore();
       }
-      forwards.distrustOwnResults(hashes.differs());
+      followVerdict();
     }
   }
 
+  /** The past of a contradicted member may be wrong, so corrected code is allowed to replace it. */
+  private void followVerdict() {
+    forwards.distrustOwnResults(own.isContradicted());
+    history.holdToPast(
+        !own.isContradicted() && !node.isWitness() && node.understands(Feature.RUNNING_RESULTS));
+  }
+
   public void applied(NodeCommand.Applied applied) {
+    long inLog = node.state().log().firstIndex() - 1;
+    history.keepFrom(
+        Math.min(
+            node.state().snapshotIndex(), Math.max(inLog, applied.index() - MAX_KEPT_FOR_OTHERS)));
     if (node.isWitness()) { // a witness has no results
       return;
     }
@@ -147,84 +168,111 @@ public final class ResultCheck {
       hasState = true;
       resumeVerdictOfStore();
     }
-    long before = hashes.newest();
-    hashes.applied(applied, node.state().log().firstIndex());
-    if (hashes.isOutvoted() && applying.confirmsReceivedState(applied)) {
-      replacedAt = applied.index();
+    if (applying.confirmsReceivedState(applied)) {
+      hasCompared = false;
+      replacedAt = own.isContradicted() ? applied.index() : 0;
     }
     tellStore();
-    if (ahead != null && !hashes.isOutvoted()) {
-      compareSingles(ahead, before);
-    }
-    forwards.distrustOwnResults(hashes.differs());
+    compareAhead();
   }
 
-  /**
-   * Compares the result hashes in a heartbeat with this member's own. Normally the members compare
-   * only one cumulative hash of their recent results. If that hash differs, the leader sends the
-   * hashes of recent entries, to locate the first difference. It also sends them after either
-   * member has restored a snapshot, because the cumulative hashes cannot be compared then.
-   */
+  /** Compares the samples in a heartbeat now, or once this member has applied their entries. */
   public void compare(Header header, Heartbeat heartbeat) {
-    NodeId leader = header.from();
-    if (heartbeat.term() != comparedTerm) {
-      comparedTerm = heartbeat.term();
-      hashes.termBegins();
-    }
-    if (heartbeat.results().isEmpty()) {
+    if (node.isWitness() || !Feature.RUNNING_RESULTS.isIn(ports.features() & header.features())) {
+      relation = Relation.OLDER_RELEASE;
       return;
     }
-    boolean areSingles = Feature.SINGLE_RESULTS.isIn(ownFeatures & header.features());
-    if (areSingles && !PeerCheck.namesBootId(header)) {
-      return; // the leader may not know which format this process expects
+    if (heartbeat.term() != term) {
+      term = heartbeat.term();
+      relation = Relation.COMPARABLE;
+      await(null);
     }
-    if (hashes.differsAt(leader) != 0) {
-      if (areSingles) {
-        hashes.majorityHas(heartbeat.resultsThrough(), heartbeat.results());
-      }
-    } else if (areSingles) {
-      compareSingles(new LeaderResults(leader, heartbeat), 0);
+    ResultSamples samples = ResultSamples.read(heartbeat.results());
+    if (samples == null) {
+      return;
+    }
+    if (samples.revision() != history.revision()) {
+      relation = Relation.OTHER_REVISION;
+    } else if (samples.origin() != history.origin() && !adopt(samples)) {
+      relation = Relation.OTHER_ORIGIN;
     } else {
-      found(hashes.compare(leader, heartbeat.resultsThrough(), heartbeat.results()), leader);
+      relation = Relation.COMPARABLE;
+      if (ahead == null || samples.newest() <= history.newest()) {
+        await(new Told(header.from(), samples));
+      }
+      compareAhead();
     }
   }
 
   /**
-   * Accepts the leader's report of whether this member is outvoted. A report that this member is
-   * outvoted is ignored if its state has been restored from a snapshot after the difference was
-   * found.
+   * Adopts the leader's origin at the oldest entry that both know, so that all later ones are
+   * compared. A contradicted member must do so before the disputed entry.
    */
-  public void onVerdict(NodeId leader, Outvoted verdict) {
-    if (verdict.isWithdrawal()) {
-      hashes.liftVerdict();
-    } else if (!verdict.majority().isEmpty()
-        && hashes.differs()
-        && verdict.index() == hashes.differsAt(leader)) {
-      hashes.outvote(verdict.index(), verdict.majority(), true);
+  private boolean adopt(ResultSamples samples) {
+    long before = own.isContradicted() ? own.differsAt() : Long.MAX_VALUE;
+    return samples.asked() > 0
+        && samples.asked() <= wantedIndex()
+        && samples.hashes().headMap(before).entrySet().stream()
+            .anyMatch(one -> history.adopt(samples.origin(), one.getKey(), one.getValue()));
+  }
+
+  private long wantedIndex() {
+    return own.isContradicted() ? own.differsAt() : history.knownFrom(0) + 1;
+  }
+
+  private void await(@Nullable Told told) {
+    ahead = told;
+    own.firstComparisonAt(told == null || hasCompared ? Long.MAX_VALUE : told.samples().newest());
+  }
+
+  private void compareAhead() {
+    Told told = ahead;
+    if (told == null || told.samples().newest() > history.newest()) {
+      return;
+    }
+    await(null);
+    boolean wasContradicted = own.isContradicted();
+    synchronized (history) { // the origin and the hashes must belong together
+      if (replacedAt == 0 && told.samples().origin() == history.origin()) {
+        told.samples().hashes().forEach((index, theirs) -> compare(told, index, theirs));
+      }
+    }
+    if (own.isContradicted() && !wasContradicted) {
+      node.observer().resultsDiffer(own.differsAt(), told.leader());
     }
   }
 
+  private void compare(Told told, long index, int theirs) {
+    int hash = history.hashAt(index);
+    if (hash == ResultHistory.UNKNOWN) {
+      return;
+    }
+    hasCompared = true;
+    if (hash != theirs) {
+      own.contradict(index, List.of(told.leader()));
+    } else if (index == told.samples().newest()) {
+      own.confirm(index);
+    }
+  }
+
+  /** Returns what the reply to a heartbeat says about the results up to the applied index. */
+  public Report report(long appliedIndex) {
+    int hash = relation == Relation.COMPARABLE ? history.hashAt(appliedIndex) : ResultSamples.NONE;
+    if (!own.isContradicted()) {
+      return new Report(hash, relation == Relation.OTHER_ORIGIN ? wantedIndex() : 0);
+    }
+    boolean looksLikeQuestion = hash == ResultSamples.NONE && relation != Relation.OLDER_RELEASE;
+    return new Report(
+        looksLikeQuestion ? ResultSamples.NONE_BUT_CONTRADICTED : hash, own.differsAt());
+  }
+
   /**
-   * Returns whether this member holds back from an election because it is outvoted. It holds back
-   * only for a limited time, because it may be the only one that has the whole log.
+   * Returns whether this member holds back from an election because it is contradicted. It holds
+   * back only for a limited time, because it may be the only one that has the whole log.
    */
   public boolean yieldsElection() {
     long silentNanos = node.monotonicNanos() - node.contact().atNanos();
-    return hashes.isOutvoted()
+    return own.isContradicted()
         && silentNanos < YIELD_ELECTION_TIMEOUTS * node.settings().electionTimeoutNanos();
-  }
-
-  private void compareSingles(LeaderResults told, long after) {
-    long through = told.heartbeat().resultsThrough();
-    long differs = hashes.compareSingles(told.leader(), after, through, told.heartbeat().results());
-    ahead = differs == 0 && through > hashes.newest() ? told : null;
-    found(differs, told.leader());
-  }
-
-  private void found(long differs, NodeId leader) {
-    if (differs > 0) {
-      node.observer().resultsDiffer(differs, leader);
-      forwards.distrustOwnResults(true);
-    }
   }
 }

@@ -7,8 +7,8 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
-import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -158,8 +158,8 @@ public interface NodePorts {
   /** See {@link Applier#storedBytes}. */
   long storedBytes();
 
-  /** See {@link Applier#verdictInStore}. */
-  VerdictInStore verdictInStore();
+  /** See {@link Applier#results}. */
+  ResultHistory results();
 
   /**
    * See {@link io.pekkoraft.machine.CheckedState#needsCheck}. A pending check starts only after

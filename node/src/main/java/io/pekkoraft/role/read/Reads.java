@@ -4,11 +4,11 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StoppedApplying;
-import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.apply.Applying;
+import io.pekkoraft.role.apply.OwnResults;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
 import java.time.Duration;
@@ -26,14 +26,14 @@ public final class Reads {
 
   private final NodePorts ports;
   private final Applying applying;
-  private final ResultHashes results;
+  private final OwnResults results;
   private final Freshness handedFreshness;
   private final Freshness appliedFreshness;
 
   /** The reads by read index, each list in order of arrival. No list is empty. */
   private final NavigableMap<Long, List<ReadRequest>> waiting = new TreeMap<>();
 
-  public Reads(NodeContext node, NodePorts ports, Applying applying, ResultHashes results) {
+  public Reads(NodeContext node, NodePorts ports, Applying applying, OwnResults results) {
     this.ports = ports;
     this.applying = applying;
     this.results = results;
@@ -114,12 +114,12 @@ public final class Reads {
       refuseAll(new Outcome.MemberFailed(stopped.toString()));
       return;
     }
-    if (results.isOutvoted()) {
+    if (results.isContradicted()) {
       refuseAll(new Outcome.MemberFailed(results.trouble()));
       return;
     }
     long handed = applying.handedIndex();
-    if (applying.isReplaying(handed)) {
+    if (applying.isReplaying(handed) || results.awaitsComparison(handed)) {
       return;
     }
     List<ReadRequest> ready = new ArrayList<>();

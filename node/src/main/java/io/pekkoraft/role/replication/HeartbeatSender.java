@@ -1,11 +1,9 @@
 package io.pekkoraft.role.replication;
 
 import io.pekkoraft.log.LogPosition;
-import io.pekkoraft.machine.ResultHashes;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.OtherLife;
+import io.pekkoraft.role.apply.ResultSamples;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.role.identity.PeerCheck;
@@ -19,23 +17,14 @@ import java.util.function.Predicate;
  * hashes with which they compare their command results to the leader's.
  */
 final class HeartbeatSender {
-  private static final int MAX_RESULTS_AHEAD = 256;
-
   private final NodeContext node;
   private final PeerCheck peers;
-  private final ResultHashes results;
   private final LeaderClock clock;
   private final Replication replication;
 
-  HeartbeatSender(
-      NodeContext node,
-      PeerCheck peers,
-      ResultHashes results,
-      LeaderClock clock,
-      Replication replication) {
+  HeartbeatSender(NodeContext node, PeerCheck peers, LeaderClock clock, Replication replication) {
     this.node = node;
     this.peers = peers;
-    this.results = results;
     this.clock = clock;
     this.replication = replication;
   }
@@ -59,8 +48,8 @@ final class HeartbeatSender {
       if (!peers.knowsStartOf(progress.follower)) {
         node.send(progress.follower, new OtherLife(node.state().term()));
       }
-      node.send(progress.follower, heartbeat(progress, now));
-      replication.resultVote().tell(progress);
+      List<Integer> results = replication.resultVote().samplesFor(progress);
+      node.send(progress.follower, heartbeat(progress, now, results));
       progress.beat(now);
       SnapshotDelivery delivery = progress.delivery();
       if (delivery != null) {
@@ -84,12 +73,11 @@ final class HeartbeatSender {
         || nextBeatNanos - progress.beatNanos() > settings.electionTimeoutNanos() / 2;
   }
 
-  private Heartbeat heartbeat(Progress progress, long nowNanos) {
+  private Heartbeat heartbeat(Progress progress, long nowNanos, List<Integer> results) {
     NodeState state = node.state();
     LogPosition committed = state.committed();
     boolean knowsCommitted = committed.term() == state.term();
     Long heard = progress.clockNanos();
-    Results told = resultsFor(progress, nowNanos);
     return new Heartbeat(
         state.term(),
         knowsCommitted ? committed.index() : 0,
@@ -103,40 +91,10 @@ final class HeartbeatSender {
         knowsCommitted && heard != null
             ? heard - (nowNanos - replication.flushNotices().completeUntilNanos())
             : Heartbeat.NOTHING_PROVEN,
-        told.hashes().isEmpty() ? 0 : told.through(),
-        told.hashes(),
+        results.isEmpty() ? 0 : ResultSamples.THROUGH,
+        results,
         node.durableIndex(),
         replication.sharedIndex());
-  }
-
-  private record Results(long through, List<Integer> hashes) {
-    static final Results NONE = new Results(0, List.of());
-  }
-
-  /**
-   * Returns the result hashes to send to a follower. They may cover entries that the follower has
-   * not applied yet. So if the follower takes over the leadership, it can still check all results
-   * that this leader has returned to clients.
-   */
-  private Results resultsFor(Progress progress, long nowNanos) {
-    ResultAgreement agreement = progress.results();
-    if (agreement.differs()) {
-      Integer disputed = replication.resultVote().majoritysResult(progress);
-      return disputed == null
-          ? Results.NONE
-          : new Results(agreement.differsAt(), List.of(disputed));
-    }
-    long differsBy = agreement.differsBy();
-    if ((differsBy == 0 && !agreement.needsSingles())
-        || !node.isUnderstoodBy(progress.follower, Feature.RESULTS)) {
-      return Results.NONE;
-    }
-    if (!node.isUnderstoodBy(progress.follower, Feature.SINGLE_RESULTS)) {
-      return new Results(differsBy, results.since(agreement.agreedIndex(), differsBy));
-    }
-    long through = Math.min(results.newest(), progress.appliedIndex() + MAX_RESULTS_AHEAD);
-    agreement.singlesSent(through, nowNanos);
-    return new Results(through, results.singles(agreement.agreedIndex(), through));
   }
 
   /**
@@ -148,7 +106,7 @@ final class HeartbeatSender {
     long now = clock.stampAfter(clock.newestNanos());
     for (Progress progress : replication.followers()) {
       if (node.state().configuration().isVoter(progress.follower)) {
-        node.send(progress.follower, heartbeat(progress, now));
+        node.send(progress.follower, heartbeat(progress, now, List.of()));
       }
     }
     return now;
@@ -159,28 +117,8 @@ final class HeartbeatSender {
     long now = clock.stamp();
     for (Progress progress : replication.followers()) {
       if (progress.mode() == Progress.Mode.REPLICATE) {
-        node.send(progress.follower, heartbeat(progress, now));
+        node.send(progress.follower, heartbeat(progress, now, List.of()));
       }
     }
-  }
-
-  /**
-   * Notes whether the follower's command results equal the leader's. This determines which hashes
-   * the next heartbeat carries.
-   */
-  void compareResults(Progress progress, HeartbeatReply reply) {
-    ResultAgreement agreement = progress.results();
-    int own = results.hashAt(reply.appliedIndex());
-    if (own != 0 && reply.resultHash() != 0) {
-      agreement.compared(reply.appliedIndex(), own == reply.resultHash());
-    } else if (!progress.isWitness()
-        && node.isUnderstoodBy(progress.follower, Feature.RESULTS)
-        && node.isUnderstoodBy(progress.follower, Feature.SINGLE_RESULTS)) {
-      agreement.notCompared(reply.sentNanos(), reply.appliedIndex());
-    }
-    if (reply.differsAt() > 0 && reply.differsAt() != agreement.differsAt()) {
-      node.observer().resultsDiffer(reply.differsAt(), progress.follower);
-    }
-    agreement.reported(reply.appliedIndex(), reply.resultHash(), reply.differsAt());
   }
 }

@@ -127,7 +127,7 @@ public final class Progress {
   /** The newest state machine version that the follower supports. A restart resets it to 0. */
   private int version;
 
-  private final ResultAgreement results = new ResultAgreement();
+  private ResultAgreement results = ResultAgreement.UNKNOWN;
 
   // --- the follower's condition
 
@@ -331,6 +331,10 @@ public final class Progress {
     return results;
   }
 
+  void results(ResultAgreement reported) {
+    results = reported;
+  }
+
   /**
    * Returns the latest reading of the follower's clock, or null if the follower has reported none
    * since it started.
@@ -381,7 +385,7 @@ public final class Progress {
     contradicted = false;
     clockNanos = null;
     version = 0;
-    results.restarted();
+    results = new ResultAgreement(0, null, results.differsAt(), results.differs());
   }
 
   /**

@@ -4,7 +4,6 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.machine.ResultHashes;
 import io.pekkoraft.message.NodeCommand.LogRead;
 import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -12,6 +11,7 @@ import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.Placed;
+import io.pekkoraft.role.apply.OwnResults;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.request.Placements;
@@ -58,7 +58,7 @@ public final class Replication {
       NodeContext node,
       PeerCheck peers,
       Placements placements,
-      ResultHashes results,
+      OwnResults results,
       LogCompaction compaction,
       StallDetector stalls,
       LeaderClock clock,
@@ -68,7 +68,7 @@ public final class Replication {
     this.placements = placements;
     this.compaction = compaction;
     this.clock = clock;
-    this.heartbeats = new HeartbeatSender(node, peers, results, clock, this);
+    this.heartbeats = new HeartbeatSender(node, peers, clock, this);
     this.storedLog = new StoredLogSender(node, compaction, this);
     this.snapshots = new SnapshotSender(node, compaction, clock, this);
     this.witnessLimit = new WitnessLimit(node, stalls, this);
@@ -367,9 +367,8 @@ public final class Replication {
           progress.applied(reply.appliedIndex());
           progress.clock(reply.ownNanos());
           progress.version(reply.version());
-          heartbeats.compareResults(progress, reply);
+          resultVote.count(progress, reply);
           progress.snapshotIndex(reply.snapshotIndex());
-          resultVote.judgeLeader(progress);
           if (progress.needsResend(reply.sentNanos(), reply.lastIndex())) {
             progress.probeAt(
                 progress.mode() == Progress.Mode.PROBE

@@ -217,7 +217,7 @@ public final class LogCompaction implements Applying.Listener {
 
   /** Returns whether this member's state may go to another member or into a backup. */
   public boolean mayGiveState() {
-    return !applying.results().isOutvoted();
+    return !applying.results().isContradicted();
   }
 
   /** Refuses all pending snapshot requests. */
@@ -306,7 +306,7 @@ public final class LogCompaction implements Applying.Listener {
     NodeState state = node.state();
     long stored = ports.storedIndex();
     boolean updatesVerdict =
-        applying.appliedIndex() >= stored && ports.verdictInStore().isOutdated(stored);
+        applying.appliedIndex() >= stored && ports.results().verdictInStore().isOutdated(stored);
     if (taking || (applying.appliedIndex() <= state.snapshotIndex() && !updatesVerdict)) {
       return;
     }

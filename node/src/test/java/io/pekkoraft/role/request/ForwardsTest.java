@@ -17,6 +17,7 @@ import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.message.Bundles;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
@@ -32,6 +33,7 @@ import io.pekkoraft.message.PeerMessage.Forwarded;
 import io.pekkoraft.message.PeerMessage.Placed;
 import io.pekkoraft.role.OutcomeTest;
 import io.pekkoraft.role.RoleUnderTest;
+import io.pekkoraft.role.apply.ResultSamples;
 import io.pekkoraft.role.replication.ReplicationTest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -169,8 +171,12 @@ class ForwardsTest {
   @Test
   void a_member_whose_results_differ_leaves_the_answer_to_the_leader() {
     RoleUnderTest node = followerOfB();
-    node.from(B, heartbeat(2).commitIndex(1).resultsThrough(1).results(List.of(7)).durableIndex(1));
-    node.deliver(applied(1).results(new int[] {8}).build());
+    ResultHistory ofLeader = new ResultHistory();
+    ofLeader.add(node.state().log().entry(1), 7, true);
+    node.from(
+        B, heartbeat(2).commitIndex(1).results(ResultSamples.of(ofLeader, 0)).durableIndex(1));
+    node.ports.results().add(node.state().log().entry(1), 8, true);
+    node.deliver(applied(1).build());
     OutcomeTest.Request request = propose(node, 5);
     long number = lastRequestIdTo(node, B);
     append(node, B, 2, log(2, 0, 2, 5), 1, 2, new Placed(2, number));

@@ -48,9 +48,11 @@ public final class SnapshotFiles implements AutoCloseable {
   private final FilePool pool;
 
   private final @Nullable StoredVerdict verdictAtStart;
+  private final ResultFile results;
 
   private SnapshotFiles(Storage storage) throws IOException {
     this.verdictAtStart = StoredVerdict.read(storage);
+    this.results = new ResultFile(storage);
     this.storage = storage;
     this.pool = new FilePool(storage);
   }
@@ -78,6 +80,11 @@ public final class SnapshotFiles implements AutoCloseable {
   /** Returns the verdict that the directory had when it was opened, or null. */
   public @Nullable StoredVerdict verdictAtStart() {
     return verdictAtStart;
+  }
+
+  /** Returns the file with the hashes of the results. It may be used beside the other methods. */
+  public ResultFile results() {
+    return results;
   }
 
   /** Durably replaces the verdict against this member. Null removes it. */

@@ -12,14 +12,14 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that a majority has contradicted a result of this member's state machine. The record is a
- * file beside the snapshots, because it concerns the state and not the log. A state machine's own
- * store has a copy.
+ * Records that other members have contradicted a result of this member's state machine. The record
+ * is a file beside the snapshots, because it concerns the state and not the log. A state machine's
+ * own store has a copy.
  *
  * @param index the entry whose result is disputed
  * @param majority the members that agreed on another result
- * @param own the hash of the result that led to this member's present state, or null if unknown
- * @param theirs the hash of the majority's result, or null if unknown
+ * @param own this member's hash at that entry, or null if it has not computed the entry
+ * @param theirs the hash of the majority's result, which only 0.6.0 writes and uses
  */
 @InternalApi
 public record StoredVerdict(
@@ -33,14 +33,6 @@ public record StoredVerdict(
 
   public StoredVerdict {
     majority = List.copyOf(majority);
-  }
-
-  public StoredVerdict withOwn(int hash) {
-    return new StoredVerdict(index, majority, hash, theirs);
-  }
-
-  public StoredVerdict withTheirs(int hash) {
-    return new StoredVerdict(index, majority, own, hash);
   }
 
   /** Returns the verdict in a snapshot directory, or null if it has none. Blocks. */

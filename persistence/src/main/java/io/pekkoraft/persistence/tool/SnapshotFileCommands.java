@@ -2,6 +2,7 @@ package io.pekkoraft.persistence.tool;
 
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.snapshot.ResultFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFileInspection;
 import io.pekkoraft.persistence.snapshot.SnapshotFileInspection.File;
 import io.pekkoraft.persistence.snapshot.SnapshotFileInspection.Kind;
@@ -79,12 +80,18 @@ final class SnapshotFileCommands {
       case LISTED -> line.with("listed", true);
       case PUT_ASIDE -> line.with("putAside", true);
       case UNFINISHED -> line.with("leftOver", true);
-      case FOREIGN -> line.with(isVerdict(file) ? "contradicted" : "foreign", true);
+      case FOREIGN ->
+          line.with(
+              isVerdict(file) ? "contradicted" : hasResults(file) ? "results" : "foreign", true);
     };
   }
 
   private static boolean isVerdict(File file) {
     return file.name().equals(StoredVerdict.FILE);
+  }
+
+  private static boolean hasResults(File file) {
+    return file.name().equals(ResultFile.FILE);
   }
 
   /** Prints an informational note about the file, if there is one. */
@@ -98,8 +105,8 @@ final class SnapshotFileCommands {
           case PUT_ASIDE -> "was found damaged by an earlier start and put aside; nothing uses it";
           case FOREIGN ->
               isVerdict(file)
-                  ? "records that a majority has contradicted a result of this member"
-                  : "is not a pekko-raft file; it is left alone";
+                  ? "records that other members have contradicted a result of this member"
+                  : hasResults(file) ? "" : "is not a pekko-raft file; it is left alone";
           case SNAPSHOT ->
               needed.isEmpty() || neededAs(file) != null
                   ? ""

@@ -6,7 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
-import io.pekkoraft.machine.VerdictInStore;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -41,6 +41,7 @@ public final class ManualPorts implements NodePorts, NodeObserver {
 
   public record Applying(List<LogEntry> entries, List<@Nullable ClientRequest> requests) {}
 
+  private final ResultHistory results = new ResultHistory();
   private final RandomGenerator random;
   private final List<Envelope> sent = new ArrayList<>();
   private final Map<Timeout, Long> timers = new EnumMap<>(Timeout.class);
@@ -261,8 +262,8 @@ public final class ManualPorts implements NodePorts, NodeObserver {
   }
 
   @Override
-  public VerdictInStore verdictInStore() {
-    return new VerdictInStore();
+  public ResultHistory results() {
+    return results;
   }
 
   @Override

@@ -7,9 +7,11 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.context.DiskOrigin;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ public final class SimulatedDisk implements DiskOrigin {
   private boolean fresh = true;
   private boolean isCopy;
   private @Nullable StoredVerdict verdict;
+  private ResultHistory results = new ResultHistory();
 
   // The result of applying all durable batches in order.
   private HardState hardState = HardState.INITIAL;
@@ -65,6 +68,7 @@ public final class SimulatedDisk implements DiskOrigin {
     copy.fresh = fresh;
     copy.isCopy = isCopy;
     copy.verdict = verdict;
+    copy.results = new ResultHistory(0, List.of(results.asRecord()));
     copy.hardState = hardState;
     copy.hashes = hashes.clone();
     copy.lastIndex = lastIndex;
@@ -279,6 +283,17 @@ public final class SimulatedDisk implements DiskOrigin {
 
   void verdict(@Nullable StoredVerdict stored) {
     verdict = stored;
+  }
+
+  /**
+   * Returns the hashes of the results for a new process.
+   *
+   * @param isLost whether the file is gone, as it may be after a power loss
+   */
+  ResultHistory openResults(boolean isLost) {
+    List<ByteBuffer> records = isLost ? List.of() : List.of(results.asRecord());
+    results = new ResultHistory(0, records);
+    return results;
   }
 
   public byte @Nullable [] file(String name) {

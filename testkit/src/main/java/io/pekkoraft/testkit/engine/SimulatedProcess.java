@@ -5,8 +5,8 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
-import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -255,8 +255,8 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   @Override
-  public VerdictInStore verdictInStore() {
-    return machine.verdictInStore();
+  public ResultHistory results() {
+    return machine.results();
   }
 
   @Override

@@ -10,11 +10,11 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.EffectWatch;
 import io.pekkoraft.machine.MachineAdapter;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.TableFullException;
 import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.machine.VaryingResults;
-import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.KeyRoom;
@@ -77,7 +77,17 @@ final class SimulatedStateMachine {
         node.member().witness()
             ? witness()
             : new Applier(
-                new Machine(), files, simulation.group(), new EffectWatch(simulation::nowNanos));
+                new Machine(),
+                files,
+                simulation.group(),
+                new EffectWatch(simulation::nowNanos),
+                openResults());
+  }
+
+  /** Every fourth start loses the file, unless the test is about an application's own code. */
+  private ResultHistory openResults() {
+    boolean isLost = !simulation.workload().runsApplication() && process.bootId() % 4 == 0;
+    return node.disk().openResults(isLost);
   }
 
   private Applier witness() {
@@ -107,8 +117,8 @@ final class SimulatedStateMachine {
     return applier.keyRoom();
   }
 
-  VerdictInStore verdictInStore() {
-    return applier.verdictInStore();
+  ResultHistory results() {
+    return applier.results();
   }
 
   long storedBytes() {

@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.ResultChangedException;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
@@ -234,6 +235,11 @@ public final class ProcessChecks implements NodeObserver {
   public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
     stoppedAt = why.index();
     simulation.note(node, why.toString());
+    invariants.check(
+        simulation.workload().runsApplication() || !(cause instanceof ResultChangedException),
+        "nobody's results differ, so nobody says so",
+        node,
+        () -> "its result at index " + why.index() + " differs from its own past");
   }
 
   @Override

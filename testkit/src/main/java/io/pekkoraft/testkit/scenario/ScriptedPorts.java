@@ -5,8 +5,8 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
-import io.pekkoraft.machine.VerdictInStore;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.KeyRoom;
@@ -77,8 +77,8 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
-  public VerdictInStore verdictInStore() {
-    return delegate.verdictInStore();
+  public ResultHistory results() {
+    return delegate.results();
   }
 
   @Override

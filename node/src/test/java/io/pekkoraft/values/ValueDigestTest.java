@@ -1,4 +1,4 @@
-package io.pekkoraft.replicated;
+package io.pekkoraft.values;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,5 @@
-package io.pekkoraft.replicated;
+package io.pekkoraft.values;
 
-import io.pekkoraft.values.ValueClass;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;

@@ -1,8 +1,6 @@
-package io.pekkoraft.replicated;
+package io.pekkoraft.values;
 
 import io.pekkoraft.log.ChainHash;
-import io.pekkoraft.values.ScalaValues;
-import io.pekkoraft.values.ValueClass;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -43,12 +41,15 @@ import scala.math.ScalaNumber;
  *
  * <p>Members store and exchange digests, so a release must not change the digest of any value.
  */
-final class ValueDigest {
+public final class ValueDigest {
   /** The digest of every value that is too large or too deeply nested. */
-  static final long UNKNOWN = 0x756E6B6E6F776EL;
+  public static final long UNKNOWN = 0x756E6B6E6F776EL;
 
   /** The size above which no value is hashed. It bounds the time that a dense graph can take. */
-  static final long MAX_PARTS = 1 << 25;
+  public static final long MAX_PARTS = 1 << 25;
+
+  /** The size above which a reply is not hashed, because every command would take that time. */
+  public static final long MAX_REPLY_PARTS = 1 << 20;
 
   private static final int MAX_DEPTH = 100;
   private static final int CHARS_PER_PART = 64;
@@ -66,11 +67,11 @@ final class ValueDigest {
    * @param mostParts the size above which {@link #digest} gives up. Each element of a collection,
    *     each object that is not empty and every 64 characters count as one part
    */
-  ValueDigest(long mostParts) {
+  public ValueDigest(long mostParts) {
     this.mostParts = mostParts;
   }
 
-  static long of(@Nullable Object value) {
+  public static long of(@Nullable Object value) {
     return new ValueDigest(MAX_PARTS).digest(value);
   }
 
@@ -78,20 +79,26 @@ final class ValueDigest {
    * Returns a digest that may be compared only with an earlier one of the same object. So it also
    * covers the order of sets and maps, and the hash codes of the objects of unknown libraries.
    */
-  static long ofSameObject(Object value) {
+  public static long ofSameObject(Object value) {
     ValueDigest digest = new ValueDigest(MAX_PARTS);
     digest.isOfSameObject = true;
     return digest.digest(value);
   }
 
+  /** Also hashes the name of the reply's class, which may be all that tells two replies apart. */
+  public static long ofReply(Object reply) {
+    String type = ValueClass.of(reply).isOpaque() ? "" : reply.getClass().getSimpleName();
+    return ofText(type) + new ValueDigest(MAX_REPLY_PARTS).digest(reply);
+  }
+
   /** Returns the digest, or {@link #UNKNOWN}. That choice also depends only on the content. */
-  long digest(@Nullable Object value) {
+  public long digest(@Nullable Object value) {
     long digest = digest(value, null, 0);
     return hasGivenUp() ? UNKNOWN : digest;
   }
 
   /** Returns the size of the value that was hashed. */
-  long parts() {
+  public long parts() {
     return parts;
   }
 
