@@ -8,6 +8,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.ResultHistory;
+import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -285,6 +286,16 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public int allowedVersion() {
     return Integer.MAX_VALUE;
+  }
+
+  @Override
+  public UnreadableCommands unreadableCommands() {
+    return UnreadableCommands.IRRELEVANT;
+  }
+
+  @Override
+  public String effectTrouble() {
+    return "";
   }
 
   @Override

@@ -143,17 +143,13 @@ public interface NodePorts {
   long storedIndex();
 
   /** See {@link Applier#unreadableCommands}. */
-  default UnreadableCommands unreadableCommands() {
-    return UnreadableCommands.IRRELEVANT;
-  }
+  UnreadableCommands unreadableCommands();
 
   /** See {@link Applier#keyRoom}. */
   KeyRoom keyRoom();
 
   /** See {@link io.pekkoraft.machine.EffectWatch#trouble}. */
-  default String effectTrouble() {
-    return "";
-  }
+  String effectTrouble();
 
   /** See {@link Applier#storedBytes}. */
   long storedBytes();

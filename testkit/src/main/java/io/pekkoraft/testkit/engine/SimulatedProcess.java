@@ -240,6 +240,11 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   @Override
+  public String effectTrouble() {
+    return "";
+  }
+
+  @Override
   public long storedIndex() {
     return machine.storedIndex();
   }

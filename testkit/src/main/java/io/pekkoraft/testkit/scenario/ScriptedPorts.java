@@ -72,6 +72,11 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
+  public String effectTrouble() {
+    return delegate.effectTrouble();
+  }
+
+  @Override
   public long storedIndex() {
     return delegate.storedIndex();
   }
