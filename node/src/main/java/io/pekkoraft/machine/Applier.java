@@ -225,6 +225,7 @@ public final class Applier {
         stopped = changed.getMessage() + " (entry " + entry.index() + ")";
         failure = new NodeCommand.StateMachineFailed(entry.index(), changed);
         ofSession = null;
+        machine.applied(entry, result); // so that the test kit can show both results
       }
       if (stopped == null) {
         appliedIndex = entry.index();
