@@ -288,6 +288,15 @@ final class Gate implements Extension {
     stop.skipHandOffs();
   }
 
+  /**
+   * Called when Pekko has downed this node. The singleton managers then send their stop messages by
+   * themselves, and must not lose their leases: a manager that hears of the downing after the loss
+   * stops at once, and takes its singleton with it.
+   */
+  synchronized void onDowned() {
+    held.keySet().removeIf(names::isOfManager);
+  }
+
   boolean isStopping() {
     return stop.isUnderWay();
   }

@@ -159,6 +159,7 @@ final class PekkoCluster implements ClusterMembership {
         // Other nodes may already run this node's entities, because gossip can mark this node as
         // down before it learns of its expulsion.
         gate.onReplaced();
+        gate.onDowned();
       }
       agent.onDowned(node);
       exitIfSelf(node);
