@@ -170,7 +170,8 @@ final class ClientEndpoint {
                       noMemberReason(look.group()),
                       addresses(view),
                       unknown,
-                      view.epoch())));
+                      view.epoch(),
+                      view.voters())));
     } else if (member == null) {
       List<String> others = clients.otherPlacesFor(look.group());
       reply(caller, new View(0, 0, "", noMemberReason(look.group()), others, unknown));
@@ -186,7 +187,8 @@ final class ClientEndpoint {
                       view.reason(),
                       view.members(),
                       unknown,
-                      view.epoch())));
+                      view.epoch(),
+                      view.voters())));
     }
   }
 

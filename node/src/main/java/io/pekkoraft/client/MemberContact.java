@@ -1,13 +1,15 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.transport.Transport;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Tells a process that is cut off from a group from one that only waits for an election. A leader
  * needs a majority, and two majorities share a member. So while this process reaches a majority of
- * the members, no leader can act without a member that is in contact with it. Thread-safe.
+ * the voters, no leader can act without a member that is in contact with it. Thread-safe.
  */
 public final class MemberContact {
   private final Transport transport;
@@ -23,18 +25,30 @@ public final class MemberContact {
     this.members = members;
     transport = Transport.of(system);
     self = system.address().toString();
-    unwatch = transport.watch(members::addresses, closed -> {}, () -> hasHadConnection = true);
+    unwatch = transport.watch(() -> watched(members), closed -> {}, () -> hasHadConnection = true);
+  }
+
+  /** Adds the witnesses, which vote, but are not among the addresses that clients learn. */
+  private static Set<String> watched(MemberLookup members) {
+    Set<String> all = new TreeSet<>(members.addresses());
+    members.voters().forEach(all::addAll);
+    all.remove("");
+    return all;
   }
 
   /**
-   * Returns true if this process {@linkplain Transport#reaches reaches} at most half of the
-   * members, itself included. A cut shows after an election timeout, or as soon as a connection is
-   * closed.
+   * Returns true if this process {@linkplain Transport#reaches reaches} at most half of the voters,
+   * itself included. In a joint configuration, that is checked for the old and for the new voters.
+   * A cut shows after an election timeout, or as soon as a connection is closed.
    */
   public boolean isCutOff() {
-    Set<String> all = members.addresses();
-    long reached = all.stream().filter(one -> one.equals(self) || transport.reaches(one)).count();
-    return hasHadConnection && 2 * reached <= all.size();
+    return hasHadConnection && !members.voters().stream().allMatch(this::reachesMajority);
+  }
+
+  private boolean reachesMajority(List<String> voters) {
+    long reached =
+        voters.stream().filter(one -> one.equals(self) || transport.reaches(one)).count();
+    return 2 * reached > voters.size();
   }
 
   public void close() {

@@ -5,7 +5,9 @@ import io.pekkoraft.message.ClientMessage.Look;
 import io.pekkoraft.message.ClientMessage.View;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,8 +19,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * Keeps track of where a group's members are, for a process whose configured list may be out of
  * date. It asks the processes that it already knows, and their answers name the leader, the members
- * and the epoch. Used by one actor; {@link #addresses} and {@link #mayBeCurrent} may be called by
- * any thread.
+ * and the epoch. Used by one actor; {@link #addresses}, {@link #voters} and {@link #mayBeCurrent}
+ * may be called by any thread.
  */
 public final class MemberLookup {
   private final String group;
@@ -35,7 +37,11 @@ public final class MemberLookup {
    */
   private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
 
+  /** The epoch in the latest answer of each process. */
+  private final Map<String, Long> epochAt = new HashMap<>();
+
   private long number;
+  private volatile List<List<String>> voters = List.of();
   private volatile Set<String> learned = Set.of();
 
   /**
@@ -66,6 +72,15 @@ public final class MemberLookup {
   }
 
   /**
+   * Returns the {@linkplain View#voters voters}. Until a member has named them, which members
+   * before release 0.7.0 never do, all addresses count as voters.
+   */
+  List<List<String>> voters() {
+    List<List<String>> named = voters;
+    return named.isEmpty() ? List.of(List.copyOf(addresses())) : named;
+  }
+
+  /**
    * Asks a process who the members are.
    *
    * @throws IllegalArgumentException if {@code process} is not an address
@@ -86,6 +101,7 @@ public final class MemberLookup {
     if (!(answer.message() instanceof View view) || !addresses().contains(answer.process())) {
       return;
     }
+    epochAt.put(answer.process(), view.epoch());
     if (view.members().isEmpty()) {
       withoutEpoch.add(answer.process());
       return;
@@ -100,6 +116,16 @@ public final class MemberLookup {
     Set<String> next = new TreeSet<>(answer.process().equals(leader) ? Set.of(leader) : learned);
     next.addAll(view.members());
     learned = next;
+    epochAt.keySet().retainAll(addresses());
+    if (answer.process().equals(leader) || voters.isEmpty()) {
+      voters = view.voters();
+    }
+  }
+
+  /** Returns whether the latest answer of the process came from an epoch that has been replaced. */
+  public boolean isReplacedAt(String process) {
+    long epoch = epochAt.getOrDefault(process, 0L);
+    return epoch != 0 && !mayBeCurrent(process, current -> current == epoch);
   }
 
   /**

@@ -203,19 +203,25 @@ final class ClientSerializers {
 
   /**
    * Layout: term, commit index, leader's address, reason why no leader is available, member count,
-   * member addresses, unknown request ids, epoch.
+   * member addresses, unknown request ids, epoch, lists of voters. The lists follow only an epoch,
+   * and are omitted if there are none.
    */
   static final class OfView extends MessageSerializer<View> {
+    private static final int MAX_VOTER_LISTS = 2;
+
     @Override
     void write(Output output, View view) {
       Fields.writeCounter(output, "term", view.term());
       Fields.writeCounter(output, "index", view.commitIndex());
       writeAddress(output, view.leader());
       Fields.writeReason(output, view.reason());
-      Fields.writeCount(output, "members", view.members().size(), Limits.MAX_MEMBERS);
-      view.members().forEach(member -> writeAddress(output, member));
+      writeAddresses(output, view.members());
       writeNumbers(output, view.unknown());
       writeEpoch(output, view.epoch());
+      if (view.epoch() != 0 && !view.voters().isEmpty()) {
+        Fields.writeCount(output, "lists of voters", view.voters().size(), MAX_VOTER_LISTS);
+        view.voters().forEach(voters -> writeAddresses(output, voters));
+      }
     }
 
     @Override
@@ -224,13 +230,31 @@ final class ClientSerializers {
       long index = Fields.readCounter(input, "index");
       String leader = readAddress(input);
       String reason = Fields.readReason(input);
+      List<String> members = readAddresses(input);
+      List<Long> unknown = readNumbers(input);
+      long epoch = readEpoch(input);
+      List<List<String>> voters = new ArrayList<>();
+      if (epoch != 0 && Fields.remaining(input) > 0) {
+        int lists = Fields.readCount(input, "lists of voters", MAX_VOTER_LISTS, 1);
+        for (int i = 0; i < lists; i++) {
+          voters.add(readAddresses(input));
+        }
+      }
+      return new View(term, index, leader, reason, members, unknown, epoch, voters);
+    }
+
+    private static void writeAddresses(Output output, List<String> members) {
+      Fields.writeCount(output, "members", members.size(), Limits.MAX_MEMBERS);
+      members.forEach(member -> writeAddress(output, member));
+    }
+
+    private static List<String> readAddresses(Input input) {
       int count = Fields.readCount(input, "members", Limits.MAX_MEMBERS, 1);
       List<String> members = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
         members.add(readAddress(input));
       }
-      List<Long> unknown = readNumbers(input);
-      return new View(term, index, leader, reason, members, unknown, readEpoch(input));
+      return members;
     }
   }
 

@@ -14,6 +14,7 @@ import io.pekkoraft.transport.AddressBook;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Exposes a local member to remote clients. */
@@ -54,7 +55,11 @@ record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, A
             .filter(address -> !address.isEmpty())
             .toList(),
         List.of(),
-        epoch());
+        epoch(),
+        Stream.of(members.voters(), members.outgoing())
+            .filter(voters -> !voters.isEmpty())
+            .map(voters -> voters.stream().map(voter -> address(members, voter.id())).toList())
+            .toList());
   }
 
   private String address(Configuration members, NodeId id) {

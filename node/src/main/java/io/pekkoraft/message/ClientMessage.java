@@ -120,6 +120,9 @@ public sealed interface ClientMessage extends Carried {
    * @param unknown the ids from the {@link Look} that are not pending at this member
    * @param epoch the group's epoch, or 0 if the process has no member, or runs a release that does
    *     not report epochs
+   * @param voters the Artery addresses of the voters, witnesses included, with an empty string for
+   *     an unknown one. A joint configuration has two lists. There is none without an epoch, or
+   *     before release 0.7.0
    */
   record View(
       long term,
@@ -128,8 +131,21 @@ public sealed interface ClientMessage extends Carried {
       String reason,
       List<String> members,
       List<Long> unknown,
-      long epoch)
+      long epoch,
+      List<List<String>> voters)
       implements ClientMessage {
+
+    /** Creates a view without voters. */
+    public View(
+        long term,
+        long commitIndex,
+        String leader,
+        String reason,
+        List<String> members,
+        List<Long> unknown,
+        long epoch) {
+      this(term, commitIndex, leader, reason, members, unknown, epoch, List.of());
+    }
 
     /** Creates a view without an epoch. */
     public View(

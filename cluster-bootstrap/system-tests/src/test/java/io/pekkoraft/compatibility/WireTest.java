@@ -93,6 +93,7 @@ class WireTest {
    */
   private static final List<String> SHORTENED =
       List.of(
+          "client view-in-epoch",
           "member heartbeat",
           "member heartbeat-in-transfer",
           "member heartbeat-with-results",

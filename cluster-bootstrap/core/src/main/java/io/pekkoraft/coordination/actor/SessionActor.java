@@ -180,7 +180,8 @@ final class SessionActor extends AbstractBehavior<Object> {
     }
     for (String address : members.addresses()) {
       Recipient other = resolve(address);
-      if (other != null) {
+      // A coordinator whose replies are ignored would assign singletons here that never start.
+      if (other != null && !members.isReplacedAt(address)) {
         other.tell(ping);
       }
     }

@@ -2,8 +2,11 @@ package io.pekkoraft.downing.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -69,6 +72,44 @@ class CutOffNodeTest {
       cluster.heal();
       untilRun(cluster, cluster.names());
     }
+  }
+
+  @Test
+  void learners_do_not_keep_a_minority_of_the_voters_from_stopping_its_work() {
+    try (ApplicationCluster cluster = startWithTwoLearners()) {
+      String[] side = {"a", "d", "e"};
+      cluster.partition(side);
+      cluster.elapse(Duration.ofMillis(1400));
+      assertThat(stopped(cluster)).containsExactly(side);
+    }
+  }
+
+  @Test
+  void a_node_that_reaches_a_majority_of_the_voters_only_pauses_although_learners_are_down() {
+    try (ApplicationCluster cluster = startWithTwoLearners()) {
+      List.of("a", "d", "e").forEach(cluster::crash);
+      cluster.pause("b");
+      cluster.elapse(Duration.ofSeconds(3));
+      assertThat(status(cluster, "c").state()).isEqualTo(State.PAUSED);
+    }
+  }
+
+  /** The voters are a, b and c. */
+  private static ApplicationCluster startWithTwoLearners() {
+    ApplicationCluster cluster = start(5, "");
+    Duration limit = Duration.ofSeconds(10);
+    RaftGroup group =
+        cluster.on("a", system -> PekkoRaft.get(system).group("coordination").orElseThrow());
+    var status = cluster.on("a", system -> group.status());
+    Configuration five = cluster.await("a status", limit, status).configuration();
+    Configuration wanted =
+        new Configuration(five.voters().subList(0, 3), five.voters().subList(3, 5));
+    var changed = cluster.on("a", system -> group.changeMembers(five, wanted, limit));
+    assertThat(cluster.await("two learners", limit, changed))
+        .isInstanceOf(MembershipOutcome.Changed.class);
+    cluster.elapse(Duration.ofSeconds(2));
+    assertThat(stopped(cluster)).isEmpty();
+    return cluster;
   }
 
   @ParameterizedTest
