@@ -171,7 +171,7 @@ final class ClientEndpoint {
                       addresses(view),
                       unknown,
                       view.epoch(),
-                      view.voters())));
+                      view.configuration())));
     } else if (member == null) {
       List<String> others = clients.otherPlacesFor(look.group());
       reply(caller, new View(0, 0, "", noMemberReason(look.group()), others, unknown));
@@ -188,7 +188,7 @@ final class ClientEndpoint {
                       view.members(),
                       unknown,
                       view.epoch(),
-                      view.voters())));
+                      view.configuration())));
     }
   }
 

@@ -1,7 +1,8 @@
 package io.pekkoraft.client;
 
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.transport.Transport;
-import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -31,24 +32,34 @@ public final class MemberContact {
   /** Adds the witnesses, which vote, but are not among the addresses that clients learn. */
   private static Set<String> watched(MemberLookup members) {
     Set<String> all = new TreeSet<>(members.addresses());
-    members.voters().forEach(all::addAll);
+    Configuration known = members.configuration();
+    if (known != null) {
+      known.members().forEach(member -> all.add(member.address()));
+    }
     all.remove("");
     return all;
   }
 
   /**
-   * Returns true if this process {@linkplain Transport#reaches reaches} at most half of the voters,
-   * itself included. In a joint configuration, that is checked for the old and for the new voters.
-   * A cut shows after an election timeout, or as soon as a connection is closed.
+   * Returns true if this process {@linkplain Transport#reaches reaches} no majority of the voters,
+   * itself included. A cut shows after an election timeout, or as soon as a connection is closed.
    */
   public boolean isCutOff() {
-    return hasHadConnection && !members.voters().stream().allMatch(this::reachesMajority);
+    return hasHadConnection && !reachesMajority();
   }
 
-  private boolean reachesMajority(List<String> voters) {
-    long reached =
-        voters.stream().filter(one -> one.equals(self) || transport.reaches(one)).count();
-    return 2 * reached > voters.size();
+  /** Without a configuration, all known addresses count as voters. */
+  private boolean reachesMajority() {
+    Configuration known = members.configuration();
+    if (known != null) {
+      return known.isMajority(id -> reaches(Objects.requireNonNull(known.member(id)).address()));
+    }
+    Set<String> all = members.addresses();
+    return 2 * all.stream().filter(this::reaches).count() > all.size();
+  }
+
+  private boolean reaches(String process) {
+    return process.equals(self) || transport.reaches(process);
   }
 
   public void close() {

@@ -1,5 +1,6 @@
 package io.pekkoraft.client;
 
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage.Look;
 import io.pekkoraft.message.ClientMessage.View;
@@ -15,12 +16,13 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps track of where a group's members are, for a process whose configured list may be out of
  * date. It asks the processes that it already knows, and their answers name the leader, the members
- * and the epoch. Used by one actor; {@link #addresses}, {@link #voters} and {@link #mayBeCurrent}
- * may be called by any thread.
+ * and the epoch. Used by one actor; {@link #addresses}, {@link #configuration} and {@link
+ * #mayBeCurrent} may be called by any thread.
  */
 public final class MemberLookup {
   private final String group;
@@ -41,7 +43,7 @@ public final class MemberLookup {
   private final Map<String, Long> epochAt = new HashMap<>();
 
   private long number;
-  private volatile List<List<String>> voters = List.of();
+  private volatile @Nullable Configuration configuration;
   private volatile Set<String> learned = Set.of();
 
   /**
@@ -72,12 +74,11 @@ public final class MemberLookup {
   }
 
   /**
-   * Returns the {@linkplain View#voters voters}. Until a member has named them, which members
-   * before release 0.7.0 never do, all addresses count as voters.
+   * Returns the leader's configuration, or that of another member until a leader has answered. Null
+   * if none is known: members before release 0.7.0 send none.
    */
-  List<List<String>> voters() {
-    List<List<String>> named = voters;
-    return named.isEmpty() ? List.of(List.copyOf(addresses())) : named;
+  @Nullable Configuration configuration() {
+    return configuration;
   }
 
   /**
@@ -117,8 +118,8 @@ public final class MemberLookup {
     next.addAll(view.members());
     learned = next;
     epochAt.keySet().retainAll(addresses());
-    if (answer.process().equals(leader) || voters.isEmpty()) {
-      voters = view.voters();
+    if (answer.process().equals(leader) || configuration == null) {
+      configuration = view.configuration();
     }
   }
 

@@ -7,8 +7,10 @@ import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.Limits;
+import io.pekkoraft.layout.LogValues;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientMessage.Look;
@@ -203,11 +205,10 @@ final class ClientSerializers {
 
   /**
    * Layout: term, commit index, leader's address, reason why no leader is available, member count,
-   * member addresses, unknown request ids, epoch, lists of voters. The lists follow only an epoch,
-   * and are omitted if there are none.
+   * member addresses, unknown request ids, epoch, configuration. The configuration follows only an
+   * epoch, behind a flag. Both are omitted if there is none.
    */
   static final class OfView extends MessageSerializer<View> {
-    private static final int MAX_VOTER_LISTS = 2;
 
     @Override
     void write(Output output, View view) {
@@ -215,12 +216,14 @@ final class ClientSerializers {
       Fields.writeCounter(output, "index", view.commitIndex());
       writeAddress(output, view.leader());
       Fields.writeReason(output, view.reason());
-      writeAddresses(output, view.members());
+      Fields.writeCount(output, "members", view.members().size(), Limits.MAX_MEMBERS);
+      view.members().forEach(member -> writeAddress(output, member));
       writeNumbers(output, view.unknown());
       writeEpoch(output, view.epoch());
-      if (view.epoch() != 0 && !view.voters().isEmpty()) {
-        Fields.writeCount(output, "lists of voters", view.voters().size(), MAX_VOTER_LISTS);
-        view.voters().forEach(voters -> writeAddresses(output, voters));
+      Configuration configuration = view.configuration();
+      if (view.epoch() != 0 && configuration != null) {
+        output.writeBoolean(true);
+        LogValues.writeConfiguration(output, configuration);
       }
     }
 
@@ -230,31 +233,20 @@ final class ClientSerializers {
       long index = Fields.readCounter(input, "index");
       String leader = readAddress(input);
       String reason = Fields.readReason(input);
-      List<String> members = readAddresses(input);
-      List<Long> unknown = readNumbers(input);
-      long epoch = readEpoch(input);
-      List<List<String>> voters = new ArrayList<>();
-      if (epoch != 0 && Fields.remaining(input) > 0) {
-        int lists = Fields.readCount(input, "lists of voters", MAX_VOTER_LISTS, 1);
-        for (int i = 0; i < lists; i++) {
-          voters.add(readAddresses(input));
-        }
-      }
-      return new View(term, index, leader, reason, members, unknown, epoch, voters);
-    }
 
-    private static void writeAddresses(Output output, List<String> members) {
-      Fields.writeCount(output, "members", members.size(), Limits.MAX_MEMBERS);
-      members.forEach(member -> writeAddress(output, member));
-    }
-
-    private static List<String> readAddresses(Input input) {
       int count = Fields.readCount(input, "members", Limits.MAX_MEMBERS, 1);
       List<String> members = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
         members.add(readAddress(input));
       }
-      return members;
+      List<Long> unknown = readNumbers(input);
+      long epoch = readEpoch(input);
+      boolean hasConfiguration =
+          epoch != 0
+              && Fields.remaining(input) > 0
+              && Fields.readBoolean(input, "has a configuration");
+      Configuration configuration = hasConfiguration ? LogValues.readConfiguration(input) : null;
+      return new View(term, index, leader, reason, members, unknown, epoch, configuration);
     }
   }
 

@@ -14,7 +14,6 @@ import io.pekkoraft.transport.AddressBook;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Exposes a local member to remote clients. */
@@ -56,10 +55,7 @@ record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, A
             .toList(),
         List.of(),
         epoch(),
-        Stream.of(members.voters(), members.outgoing())
-            .filter(voters -> !voters.isEmpty())
-            .map(voters -> voters.stream().map(voter -> address(members, voter.id())).toList())
-            .toList());
+        members.withAddresses(member -> address(members, member.id())));
   }
 
   private String address(Configuration members, NodeId id) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.message;
 
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.PeerMessage.Answered;
 import java.util.List;
@@ -120,9 +121,8 @@ public sealed interface ClientMessage extends Carried {
    * @param unknown the ids from the {@link Look} that are not pending at this member
    * @param epoch the group's epoch, or 0 if the process has no member, or runs a release that does
    *     not report epochs
-   * @param voters the Artery addresses of the voters, witnesses included, with an empty string for
-   *     an unknown one. A joint configuration has two lists. There is none without an epoch, or
-   *     before release 0.7.0
+   * @param configuration the members with their roles and present addresses; null without an epoch,
+   *     or before release 0.7.0
    */
   record View(
       long term,
@@ -132,10 +132,10 @@ public sealed interface ClientMessage extends Carried {
       List<String> members,
       List<Long> unknown,
       long epoch,
-      List<List<String>> voters)
+      @Nullable Configuration configuration)
       implements ClientMessage {
 
-    /** Creates a view without voters. */
+    /** Creates a view without a configuration. */
     public View(
         long term,
         long commitIndex,
@@ -144,7 +144,7 @@ public sealed interface ClientMessage extends Carried {
         List<String> members,
         List<Long> unknown,
         long epoch) {
-      this(term, commitIndex, leader, reason, members, unknown, epoch, List.of());
+      this(term, commitIndex, leader, reason, members, unknown, epoch, null);
     }
 
     /** Creates a view without an epoch. */

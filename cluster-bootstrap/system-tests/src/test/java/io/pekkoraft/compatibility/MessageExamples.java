@@ -234,11 +234,11 @@ final class MessageExamples {
     examples.put(
         "view-in-epoch",
         new ClientMessage.View(8, 300, "pekko://shop@h:1", "", List.of(), List.of(), epoch));
-    List<List<String>> joint =
-        List.of(List.of("pekko://shop@h:1", ""), List.of("pekko://shop@h:2"));
+
     examples.put(
-        "view-with-voters",
-        new ClientMessage.View(8, 300, "", "", List.of(), List.of(), epoch, joint));
+        "view-with-configuration",
+        new ClientMessage.View(
+            8, 300, "", "", List.of(), List.of(), epoch, configuration("pekko://shop@h:1")));
     return examples;
   }
 
