@@ -6,15 +6,27 @@ import java.util.Arrays;
 /**
  * The encoding of a {@link TypedStateMachine}'s results: a status byte, followed by the answer if
  * there is one. A result must be equal on all members, so it does not include the exception when a
- * codec fails. The encoding must never change, because members compare results with members of
- * earlier releases.
+ * codec fails. The encoding must never change, because snapshots hold results, and clients of
+ * earlier releases read them.
  */
 final class TypedAnswers {
   static final byte[] UNREADABLE = {1};
   static final byte[] UNWRITABLE = {2};
   private static final byte ANSWERED = 0;
 
+  private static final byte WITHHELD = 3;
+
   private TypedAnswers() {}
+
+  /**
+   * Replaces an answer that would arrive changed. Another member may hold an equal answer in
+   * classes that survive the serializer, so the result keeps its size, which limits the sessions.
+   */
+  static byte[] withheld(byte[] answer) {
+    byte[] result = new byte[answer.length + 1];
+    result[0] = WITHHELD;
+    return result;
+  }
 
   static byte[] of(byte[] answer) {
     byte[] marked = new byte[answer.length + 1];
@@ -33,6 +45,12 @@ final class TypedAnswers {
         UserCode.rethrowIfFatal(e);
         return appliedWithoutAnswer(done.index(), "its answer cannot be read: " + e);
       }
+    }
+    if (result.length > 0 && result[0] == WITHHELD) {
+      return appliedWithoutAnswer(
+          done.index(),
+          "the serializer would change its answer; the members' logs name the field and the"
+              + " remedy");
     }
     if (Arrays.equals(result, UNREADABLE)) {
       return new TypedOutcome.Unanswered<>(

@@ -5,6 +5,7 @@ import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.Printable;
+import io.pekkoraft.values.ChangedValueException;
 import io.pekkoraft.values.SerializationCodec;
 import io.pekkoraft.values.UnchangedValues;
 import io.pekkoraft.values.ValueDigest;
@@ -22,8 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Prefer {@link io.pekkoraft.replicated.Replicated} in new code, unless you need your own codecs
  * or other methods of {@code StateMachine}. {@code Replicated} has a reply type for each command,
- * and it retries safely. It also withholds a command's reply that its serializer would change, of
- * which this class only warns.
+ * and it retries safely.
  *
  * <p>A member stops applying at a command that it cannot decode, such as one with a class or an
  * enum constant that it does not know. It goes on when it is restarted with a codec that reads the
@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * before a client sends a new kind of command. Only a command that was committed before all members
  * ran release 0.7.0 is passed over instead, and its outcome is {@code Indeterminate}.
  *
- * <p>If an answer cannot be encoded, the command still takes effect, and its client is told so.
+ * <p>If an answer cannot be encoded, or {@link Codec#serialization} would change it, the command
+ * still takes effect, and its client is told so.
  */
 @StableApi
 public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
@@ -85,14 +86,18 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
     answered = answer;
     try {
       byte[] bytes = codecs.answers().toBytes(answer);
-      // The result must not depend on the check, because members compare its bytes.
-      UserCode.run(
-          () -> UnchangedValues.require(codecs.answers(), answer, bytes),
-          changed -> {
-            LOG.warn("the answer at index {}: {}", context.index(), Printable.of(changed));
-            ApplicationErrors.report("an answer does not survive its serializer", changed);
+      return UserCode.call(
+          () -> {
+            UnchangedValues.require(codecs.answers(), answer, bytes);
+            return TypedAnswers.of(bytes);
+          },
+          failed -> {
+            LOG.warn("the answer at index {}: {}", context.index(), Printable.of(failed));
+            ApplicationErrors.report("an answer does not survive its serializer", failed);
+            return failed instanceof ChangedValueException
+                ? TypedAnswers.withheld(bytes)
+                : TypedAnswers.of(bytes); // the client may be able to read it
           });
-      return TypedAnswers.of(bytes);
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       LOG.warn("the answer at index {} cannot be written: {}", context.index(), Printable.of(e));

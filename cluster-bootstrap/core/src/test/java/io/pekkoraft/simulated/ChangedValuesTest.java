@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Codecs;
 import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedRaftClient;
@@ -28,6 +29,7 @@ import io.pekkoraft.values.ChangedValueException;
 import io.pekkoraft.values.UnchangedValues;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -203,6 +205,21 @@ final class ChangedValuesTest {
     var machine = new Meetings(codecs);
     assertThatThrownBy(() -> machine.query(codecs.queries().toBytes(1L)))
         .hasMessageContaining("Meeting.begins");
+  }
+
+  @Test
+  void a_typed_state_machine_withholds_a_changed_answer_in_a_result_of_the_same_size() {
+    var codecs = Codecs.serialization(system, Long.class, Long.class, Meeting.class);
+    var context =
+        (CommandContext)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CommandContext.class},
+                (proxy, method, arguments) -> method.getName().equals("index") ? 1L : false);
+    byte[] result = new Meetings(codecs).apply(context, codecs.commands().toBytes(1L));
+    assertThatThrownBy(() -> codecs.answer(new Outcome.Committed(1, result)))
+        .hasMessageContainingAll("the command is done", "would change its answer");
+    assertThat(result).hasSize(1 + codecs.answers().toBytes(new Meeting(TIME)).length);
   }
 
   private static final class Meetings extends TypedStateMachine<Long, Long, Meeting> {
