@@ -15,6 +15,7 @@ import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import io.pekkoraft.replicated.StateWatch.Verdict;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.values.ValueDigest.OfSameObject;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -69,6 +70,7 @@ final class ReplicatedMachine<S>
   private final RoundTripCheck roundTrip;
   private final ValueDigests digests;
   private final ClassLoader loader;
+  private final byte[] emptyState;
   private final Set<Class<?>> watchedQueries = new HashSet<>();
 
   /** The classes of queries whose handler has changed the state. It is not run again. */
@@ -110,7 +112,8 @@ final class ReplicatedMachine<S>
     watch = new StateWatch(TimeAndChance.of(system)::monotonicNanos);
     roundTrip = new RoundTripCheck(name, values);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
-    state = asState(values.copyOfEmptyState(name, empty));
+    emptyState = values.writeEmptyState(name, empty);
+    state = asState(values.read(STATE, emptyState));
     digests = new ValueDigests(() -> state);
     String start = "'" + name + "' cannot start: ";
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
@@ -207,7 +210,7 @@ final class ReplicatedMachine<S>
     if (handler == null) {
       throw differsFromSender("there is no handler for " + command.getClass().getName(), null);
     }
-    long before = watch.before(state);
+    OfSameObject before = watch.before(state);
     Consumer<Object> comparison =
         compared == null
             ? null
@@ -315,7 +318,7 @@ final class ReplicatedMachine<S>
    * Encodes a handler's refusal, which says "not done" only if the state is seen to be unchanged. A
    * change in place is not undone, because that would need a copy of the state before each command.
    */
-  private byte[] refusal(Object command, long before, String why, byte[] reason) {
+  private byte[] refusal(Object command, @Nullable OfSameObject before, String why, byte[] reason) {
     return switch (watch.after(before, state)) {
       case UNCHANGED -> ReplyLayout.refusedByHandler(true, why, reason);
       case UNKNOWN ->
@@ -323,6 +326,9 @@ final class ReplicatedMachine<S>
               false,
               "the state is too large to verify at this rate that it is unchanged, and " + why,
               reason);
+      case FILLED ->
+          ReplyLayout.refusedByHandler(
+              false, "a field of the state, perhaps a cache, was filled before " + why, reason);
       case CHANGED -> {
         String mistake =
             ("the handler of %s changed the state in place and then gave up, so the command is"
@@ -391,7 +397,8 @@ final class ReplicatedMachine<S>
     if (changingQueries.contains(type)) {
       return ReplyLayout.refused(changedBy(type));
     }
-    long before = watchedQueries.add(type) ? watch.beforeAtAnyCost(state) : watch.before(state);
+    OfSameObject before =
+        watchedQueries.add(type) ? watch.beforeAtAnyCost(state) : watch.before(state);
     try {
       return reply(
           Objects.requireNonNull(
@@ -404,19 +411,25 @@ final class ReplicatedMachine<S>
     }
   }
 
-  private void requireUnchanged(long before, Class<?> query) {
+  private void requireUnchanged(@Nullable OfSameObject before, Class<?> query) {
     if (watch.after(before, state) == Verdict.CHANGED) {
       changingQueries.add(query);
       queryFinding = changedBy(query);
       ChangedByQueryException changed = new ChangedByQueryException(queryFinding);
       ApplicationErrors.report("a query has changed the state", changed);
-      throw changed;
+      if (isInUse) {
+        throw changed;
+      }
+      // Before its first entry a member has nothing from which it could rebuild the state.
+      state = asState(values.read(STATE, emptyState));
+      throw new IllegalStateException(queryFinding);
     }
   }
 
   private static String changedBy(Class<?> query) {
     return ("the handler of the query %s has changed the state, so this member refuses that query."
-            + " Let the handler only read, or make it a command")
+            + " Let the handler only read, declare the field of a cache transient, or make the"
+            + " query a command")
         .formatted(query.getName());
   }
 

@@ -150,14 +150,11 @@ final class SerializedValues {
     return new UnserializableException(role + " " + e.getMessage(), e);
   }
 
-  /**
-   * Returns the copy of the empty state from which a member starts, so that no two members share an
-   * object.
-   */
-  Object copyOfEmptyState(String group, Object empty) {
+  /** Serializes the empty state. A member starts from a copy, so that no two share an object. */
+  byte[] writeEmptyState(String group, Object empty) {
     String role = "'" + group + "' cannot start: the state";
     try {
-      return read(role, writeState(role, empty, new ChangesInPlace()));
+      return writeState(role, empty, new ChangesInPlace());
     } catch (UnserializableException e) {
       throw e.isChange()
           ? new UnserializableException(

@@ -2,8 +2,11 @@ package io.pekkoraft.replicated;
 
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.values.ValueDigest;
+import io.pekkoraft.values.ValueDigest.OfSameObject;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether a handler has left the state unchanged, by a {@link ValueDigest} before and after
@@ -19,6 +22,9 @@ final class StateWatch {
   enum Verdict {
     UNCHANGED,
     CHANGED,
+
+    /** A field has been given its first value. That may have filled a cache, or be a change. */
+    FILLED,
     UNKNOWN
   }
 
@@ -46,27 +52,35 @@ final class StateWatch {
   }
 
   /** Returns the argument for {@link #after}. Takes a digest only if there is time for it. */
-  long before(Object state) {
+  @Nullable OfSameObject before(Object state) {
     long now = monotonicNanos.getAsLong();
-    return now - dueNanos < 0 ? ValueDigest.UNKNOWN : digest(state, now);
+    return now - dueNanos < 0 ? null : digest(state, now);
   }
 
   /** Like {@link #before}, whether or not there is time. */
-  long beforeAtAnyCost(Object state) {
+  @Nullable OfSameObject beforeAtAnyCost(Object state) {
     return digest(state, monotonicNanos.getAsLong());
   }
 
-  Verdict after(long before, Object state) {
-    if (before == ValueDigest.UNKNOWN) {
+  Verdict after(@Nullable OfSameObject before, Object state) {
+    if (before == null) {
       return Verdict.UNKNOWN;
     }
-    return beforeAtAnyCost(state) == before ? Verdict.UNCHANGED : Verdict.CHANGED;
+    OfSameObject after = beforeAtAnyCost(state);
+    if (after == null || after.content() != before.content()) {
+      return Verdict.CHANGED;
+    }
+    if (after.filled() != before.filled()) {
+      return Verdict.FILLED;
+    }
+    return after.details() == before.details() ? Verdict.UNCHANGED : Verdict.CHANGED;
   }
 
-  private long digest(Object state, long beganNanos) {
+  private @Nullable OfSameObject digest(Object state, long beganNanos) {
     // The application's own collections may throw, which must not stop the group.
-    long digest =
-        UserCode.call(() -> ValueDigest.ofSameObject(state), thrown -> ValueDigest.UNKNOWN);
+    Optional<OfSameObject> digest =
+        UserCode.call(
+            () -> Optional.ofNullable(ValueDigest.ofSameObject(state)), thrown -> Optional.empty());
     long nanos = monotonicNanos.getAsLong() - beganNanos;
     // Ignore a single slow digest: class loading or a process pause may have delayed it.
     long usualNanos = Math.min(tookNanos, nanos);
@@ -74,6 +88,6 @@ final class StateWatch {
     long earliestNanos = beganNanos - LEAST_FACTOR * BURST_NANOS;
     long factor = Math.max(LEAST_FACTOR, Math.min(MOST_FACTOR, usualNanos / FACTOR_NANOS));
     dueNanos = (dueNanos - earliestNanos < 0 ? earliestNanos : dueNanos) + factor * usualNanos;
-    return digest;
+    return digest.orElse(null);
   }
 }

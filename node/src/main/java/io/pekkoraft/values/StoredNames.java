@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the digest of the name that tells this class from its siblings, or 0. Only a named
  *     subtype and a class without fields have such a name
+ * @param possibleCaches the stored fields that are left out of {@code fields}
  */
-record StoredNames(long type, List<Named> fields) {
+record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   record Named(Field field, long name) {}
 
   private static final String JACKSON = "com.fasterxml.jackson.annotation.";
@@ -47,7 +48,7 @@ record StoredNames(long type, List<Named> fields) {
 
   private static StoredNames constant(Class<?> type, String name) {
     Stream<Field> field = Stream.of(type.getFields()).filter(one -> one.getName().equals(name));
-    return new StoredNames(ValueDigest.ofText(property(field).orElse(name)), List.of());
+    return new StoredNames(ValueDigest.ofText(property(field).orElse(name)), List.of(), List.of());
   }
 
   private static StoredNames inspect(Object value) {
@@ -56,16 +57,24 @@ record StoredNames(long type, List<Named> fields) {
     boolean hasCaches =
         kind.hasEquals() && kind.fields().stream().anyMatch(one -> is(Modifier.FINAL, one));
     List<Named> fields = new ArrayList<>();
+    List<Field> caches = new ArrayList<>();
     for (Field field : kind.fields()) {
-      if (!is(Modifier.TRANSIENT, field)
-          && !(hasCaches && mayBeCache(field))
-          && places(field).noneMatch(at -> Boolean.TRUE.equals(valueOf(at, "JsonIgnore")))) {
+      if (is(Modifier.TRANSIENT, field)
+          || places(field).anyMatch(at -> Boolean.TRUE.equals(valueOf(at, "JsonIgnore")))) {
+        continue;
+      }
+      if (hasCaches && mayBeCache(field)) {
+        caches.add(field);
+      } else {
         String name = property(places(field)).orElse(field.getName());
         fields.add(new Named(field, ValueDigest.ofText(name)));
       }
     }
     String own = fields.isEmpty() && !type.isSynthetic() ? type.getSimpleName() : "";
-    return new StoredNames(ValueDigest.ofText(subtypeName(type).orElse(own)), List.copyOf(fields));
+    return new StoredNames(
+        ValueDigest.ofText(subtypeName(type).orElse(own)),
+        List.copyOf(fields),
+        List.copyOf(caches));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.pekkoraft.values;
 
 import io.pekkoraft.log.ChainHash;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -22,6 +23,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 import scala.Product;
@@ -60,6 +62,19 @@ public final class ValueDigest {
   private boolean isTooDeep;
   private boolean isOfSameObject;
 
+  private long filled;
+  private long details;
+
+  /**
+   * The digests of one object, which may be compared only with earlier ones of that object.
+   *
+   * @param content covers what members compare, the order of sets and maps, and the hash codes of
+   *     the objects of unknown libraries
+   * @param filled changes when a cache is filled, and whenever else a null gives way to a value
+   * @param details covers the classes of all parts, and the parts that may be caches
+   */
+  public record OfSameObject(long content, long filled, long details) {}
+
   /** An object whose fields are being hashed, and the objects that contain it. */
   private record Path(Object owner, @Nullable Path outer) {}
 
@@ -75,14 +90,12 @@ public final class ValueDigest {
     return new ValueDigest(MAX_PARTS).digest(value);
   }
 
-  /**
-   * Returns a digest that may be compared only with an earlier one of the same object. So it also
-   * covers the order of sets and maps, and the hash codes of the objects of unknown libraries.
-   */
-  public static long ofSameObject(Object value) {
+  /** Returns null if the value is too large or too deeply nested. */
+  public static @Nullable OfSameObject ofSameObject(Object value) {
     ValueDigest digest = new ValueDigest(MAX_PARTS);
     digest.isOfSameObject = true;
-    return digest.digest(value);
+    long content = digest.digest(value);
+    return content == UNKNOWN ? null : new OfSameObject(content, digest.filled, digest.details);
   }
 
   /** Also hashes the name of the reply's class, which may be all that tells two replies apart. */
@@ -107,6 +120,10 @@ public final class ValueDigest {
   }
 
   private long digest(@Nullable Object value, @Nullable Path path, int depth) {
+    if (isOfSameObject && value != null) {
+      filled++;
+      addDetail(value.getClass().hashCode());
+    }
     if (value == null || hasGivenUp()) {
       return 0;
     } else if (value instanceof String text) {
@@ -142,7 +159,41 @@ public final class ValueDigest {
       sum += content == 0 ? 0 : mix(field.name() + content);
     }
     parts += sum == 0 ? 0 : 1;
+    if (isOfSameObject) {
+      addDetailsOfFields(value, names, path, depth);
+    }
     return sum;
+  }
+
+  private void addDetailsOfFields(Object value, StoredNames names, Path path, int depth) {
+    for (Field field : names.possibleCaches()) {
+      parts++;
+      long content = digest(ValueClass.read(field, value), path, depth);
+      if (field.getType().isPrimitive()) {
+        filled += content;
+      } else {
+        addDetail(content);
+      }
+    }
+    if (names.fields().isEmpty()
+        && names.possibleCaches().isEmpty()
+        && ValueClass.of(value).hasEquals()) {
+      addDetail(value.hashCode()); // the content may be in transient fields, as in a multimap
+    }
+  }
+
+  /** Returns the content of an object whose fields cannot be read. */
+  private long ofOpaqueSameObject(Object value, @Nullable Path path, int depth) {
+    if (value instanceof AtomicReference<?> reference) {
+      addDetail(digest(reference.get(), path, depth));
+    } else if (!ValueClass.of(value).hasEquals() && ValueClass.of(value).hasToString()) {
+      filled += ofText(value.toString()); // it may be a lazy value
+    }
+    return mix(value.hashCode());
+  }
+
+  private void addDetail(long detail) {
+    details = mix(details + detail + 1);
   }
 
   @SuppressWarnings("JavaUtilDate") // the application has chosen that class
@@ -170,7 +221,7 @@ public final class ValueDigest {
     } else if (ValueClass.of(value).isOpaque()) {
       return hasStableText(value)
           ? ofText(value.toString())
-          : isOfSameObject ? mix(value.hashCode()) : 0;
+          : isOfSameObject ? ofOpaqueSameObject(value, path, depth) : 0;
     } else if (value instanceof Iterable<?> elements
         && ValueClass.of(value).hasEquals()
         && !(value instanceof Record)) {

@@ -3,12 +3,18 @@ package io.pekkoraft.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.replicated.StateWatch.Verdict;
+import java.math.BigDecimal;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TimeZone;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class StateWatchTest {
@@ -70,7 +76,7 @@ final class StateWatchTest {
     Set<Integer> queue = new LinkedHashSet<>(List.of(1, 2));
     Calendar day = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
     Object both = List.of(queue, day);
-    long before = watch.before(both);
+    var before = watch.before(both);
     assertThat(watch.after(before, both)).isEqualTo(Verdict.UNCHANGED);
     queue.remove(1);
     queue.add(1);
@@ -79,6 +85,73 @@ final class StateWatchTest {
     before = watch.before(both);
     day.add(Calendar.DATE, 1);
     assertThat(watch.after(before, both)).isEqualTo(Verdict.CHANGED);
+  }
+
+  /** The usual entity, whose variable fields look like caches beside its final id. */
+  private static final class Account {
+    final String id = "ann";
+    BigDecimal balance = BigDecimal.TEN;
+    @Nullable Boolean isApproved;
+    int hash;
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Account account && id.equals(account.id);
+    }
+
+    @Override
+    public int hashCode() {
+      return id.hashCode();
+    }
+
+    @Override
+    public String toString() {
+      return id + balance + isApproved + hash;
+    }
+  }
+
+  /** Has only transient fields, like the multimaps of Guava. */
+  private static final class Bag {
+    final transient List<String> items = new ArrayList<>();
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Bag bag && items.equals(bag.items);
+    }
+
+    @Override
+    public int hashCode() {
+      return items.hashCode();
+    }
+  }
+
+  private <T> Verdict verdict(T state, Consumer<T> handler) {
+    var before = watch.before(state);
+    handler.accept(state);
+    return watch.after(before, state);
+  }
+
+  @Test
+  void no_change_that_the_digest_of_the_members_ignores_counts_as_unchanged() {
+    assertThat(
+            List.of(
+                verdict(new Account(), it -> it.balance = BigDecimal.ONE),
+                verdict(new Bag(), it -> it.items.add("pen")),
+                verdict(new AtomicReference<>("ann"), it -> it.set("bob"))))
+        .containsOnly(Verdict.CHANGED);
+    assertThat(verdict(new Account(), it -> it.balance = BigDecimal.valueOf(10)))
+        .isEqualTo(Verdict.UNCHANGED);
+  }
+
+  @Test
+  void a_change_that_may_only_have_filled_a_cache_is_told_from_both_other_cases() {
+    assertThat(
+            List.of(
+                verdict(new Account(), it -> it.isApproved = false),
+                verdict(new Account(), it -> it.hash = 97),
+                verdict(new AtomicLongArray(1), it -> it.set(0, 1)),
+                verdict(new AtomicReference<String>(), it -> it.set("lazy"))))
+        .containsOnly(Verdict.FILLED);
   }
 
   @Test

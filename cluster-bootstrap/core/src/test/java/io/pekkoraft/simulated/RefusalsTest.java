@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
@@ -181,6 +182,23 @@ final class RefusalsTest {
           .isEmpty();
     }
     assertThat(errors).hasSize(3).noneMatch(error -> error.toString().contains("not now"));
+  }
+
+  @Test
+  void a_member_undoes_the_change_of_a_query_that_it_answers_before_its_first_entry() {
+    ApplicationCluster cluster = start(3);
+    cluster.expectError(IllegalStateException.class);
+    call(cluster, "a", ref -> ref.ask(new Count(true, "")));
+    cluster.names().forEach(cluster::crash);
+    cluster.start("a");
+    assertThat(failure(cluster, ref -> ref.read(new Careless("other"), ReadConsistency.local())))
+        .hasMessageContaining("Careless has changed the state");
+
+    cluster.elapse(Duration.ofSeconds(5));
+    assertThat(call(cluster, "a", ref -> ref.state(ReadConsistency.local())).all())
+        .containsOnlyKeys("n");
+    cluster.start("b");
+    assertThat(this.<Long>call(cluster, "a", ref -> ref.ask(new Count(true, "")))).isEqualTo(2);
   }
 
   @ParameterizedTest
