@@ -200,10 +200,14 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private Behavior<Object> onStopArrived() {
     // The application may send the stop message too.
     if (phase == Phase.HANDING_OVER && !stopped && !timers.isTimerActive(Command.CHECK_PROGRESS)) {
-      hasProgressed = false;
-      timers.startSingleTimer(Command.CHECK_PROGRESS, timeToStop(getContext().getSystem()));
+      grantTimeToStop();
     }
     return this;
+  }
+
+  private void grantTimeToStop() {
+    hasProgressed = false;
+    timers.startSingleTimer(Command.CHECK_PROGRESS, timeToStop(getContext().getSystem()));
   }
 
   private Behavior<Object> onProgress() {
@@ -223,8 +227,9 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private Behavior<Object> checkProgress() {
     if (hasProgressed && renewals++ < MAX_RENEWALS) {
       // Send the stop message again, because a behavior forgets it if its supervisor restarts the
-      // behavior.
+      // behavior. The time begins now, because the message never arrives if a handler blocks.
       queue.sendStop(InstanceActor.stopMessage(singleton));
+      grantTimeToStop();
       return this;
     }
     timers.startSingleTimer(

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.JournalProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,28 @@ class BlockedInstanceTest {
     assertThat(session.offers).isEmpty();
     handlerMayReturn.countDown();
     await(() -> assertThat(session.offers).containsKey(NAME));
+  }
+
+  @Test
+  void a_move_ends_although_the_handler_of_a_reply_from_the_journal_blocks() throws Exception {
+    Behavior<Object> persistent =
+        Behaviors.receive(
+            (context, message) -> {
+              if (message.equals("stop")) {
+                context.getSelf().tell(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
+              } else {
+                handlerMayReturn.await();
+              }
+              return Behaviors.same();
+            });
+    singletons.init(
+        RaftSingletonActor.of(persistent, "two")
+            .withStopMessage("stop")
+            .withProps(DispatcherSelector.blocking()));
+    session.hold("singleton/two", 7);
+    session.offered("singleton/two").assigned(7);
+    session.offered("singleton/two").handOver(7);
+    assertThat(session.released.poll(20, TimeUnit.SECONDS)).isEqualTo(7);
   }
 
   @Test
