@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,9 @@ final class InstancePause {
   private final TimeAndChance clock;
   private final long electionNanos;
   private long checkedNanos;
+
+  /** When the process was first found to be cut off from the members; null while it is not. */
+  private @Nullable Long cutOffSinceNanos;
 
   /** Leaves out the time in which the process was frozen, and could not ask for a lease. */
   private long lastedNanos;
@@ -76,12 +80,27 @@ final class InstancePause {
     }
     // No election helps a host that is cut off, and its successor is about to start. The short wait
     // lets a process that was frozen open its connections again.
-    if (lastedNanos >= electionNanos / 4 && isCutOff.getAsBoolean()) {
+    if (staysCutOff(now) && lastedNanos >= electionNanos / 4) {
       return Optional.of("has no lease, and reaches no majority of the members");
     }
     return lastedNanos >= LIMIT * electionNanos
         ? Optional.of("has had no lease for " + Duration.ofNanos(lastedNanos).toMillis() + " ms")
         : Optional.empty();
+  }
+
+  /**
+   * One check proves nothing, because a frozen member is not reached from the moment when its
+   * connection is found silent until its machine has accepted the next one.
+   */
+  private boolean staysCutOff(long now) {
+    if (!isCutOff.getAsBoolean()) {
+      cutOffSinceNanos = null;
+      return false;
+    }
+    if (cutOffSinceNanos == null) {
+      cutOffSinceNanos = now;
+    }
+    return now - cutOffSinceNanos >= Tenure.POLL_INTERVAL.toNanos();
   }
 
   /** Lets the instance and its descendants go on. */
