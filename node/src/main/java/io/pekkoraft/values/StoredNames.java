@@ -3,8 +3,10 @@ package io.pekkoraft.values;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param possibleCaches the stored fields that are left out of {@code fields}
  */
 record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
-  record Named(Field field, long name) {}
+  /**
+   * @param getter the method that may fill the field at its first call, or null
+   */
+  record Named(Field field, long name, @Nullable Method getter) {}
 
   private static final String JACKSON = "com.fasterxml.jackson.annotation.";
 
@@ -59,17 +64,18 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
     List<Named> fields = new ArrayList<>();
     List<Field> caches = new ArrayList<>();
     for (Field field : kind.fields()) {
-      if (is(Modifier.TRANSIENT, field)
-          || places(field).anyMatch(at -> Boolean.TRUE.equals(valueOf(at, "JsonIgnore")))) {
+      String name = property(places(field)).orElse(field.getName());
+      if (is(Modifier.TRANSIENT, field) || isIgnored(type, field, name)) {
         continue;
       }
       if (hasCaches && mayBeCache(field)) {
         caches.add(field);
       } else {
-        String name = property(places(field)).orElse(field.getName());
-        fields.add(new Named(field, ValueDigest.ofText(name)));
+        fields.add(new Named(field, ValueDigest.ofText(name), getterOf(field)));
       }
     }
+    // A getter can take long, so it runs only if the other fields are not too large.
+    fields.sort(Comparator.comparing(named -> named.getter() != null));
     String own = fields.isEmpty() && !type.isSynthetic() ? type.getSimpleName() : "";
     return new StoredNames(
         ValueDigest.ofText(subtypeName(type).orElse(own)),
@@ -87,6 +93,29 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
             || field.getName().toLowerCase(Locale.ROOT).contains("hash")
             || Stream.of(field.getDeclaringClass().getDeclaredFields())
                 .anyMatch(other -> other.getName().startsWith("bitmap$"))); // Scala's lazy values
+  }
+
+  private static boolean isIgnored(Class<?> type, Field field, String name) {
+    return places(field).anyMatch(at -> Boolean.TRUE.equals(valueOf(at, "JsonIgnore")))
+        || withSupertypes(type)
+            .anyMatch(
+                at ->
+                    valueOf(at, "JsonIgnoreProperties") instanceof String[] names
+                        && List.of(names).contains(name));
+  }
+
+  /** Finds {@code getTotal} for a variable field such as {@code total} or {@code cachedTotal}. */
+  private static @Nullable Method getterOf(Field field) {
+    if (is(Modifier.FINAL, field) || field.getType().isPrimitive()) {
+      return null;
+    }
+    String plain = field.getName().replaceAll("(?i)cached?|lazy|_", "");
+    String getter = "(?i)(get|is)(\\Q%s\\E|\\Q%s\\E)".formatted(field.getName(), plain);
+    return Stream.of(field.getDeclaringClass().getDeclaredMethods())
+        .filter(one -> one.getParameterCount() == 0 && one.getName().matches(getter))
+        .filter(Method::trySetAccessible)
+        .min(Comparator.comparing(Method::getName))
+        .orElse(null);
   }
 
   private static boolean is(int modifier, Field field) {

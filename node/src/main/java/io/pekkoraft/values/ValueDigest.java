@@ -1,8 +1,11 @@
 package io.pekkoraft.values;
 
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.ChainHash;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -14,14 +17,17 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Currency;
 import java.util.Date;
-import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +45,8 @@ import scala.math.ScalaNumber;
  * nothing, so it can be introduced. A number counts by its value, and not by its type.
  *
  * <p>An object of a library that this class does not know adds nothing either, because its {@code
- * hashCode} and {@code toString} may depend on the process.
+ * hashCode} and {@code toString} may depend on the process. Of a message of Protocol Buffers, the
+ * bytes count, but not their order.
  *
  * <p>Members store and exchange digests, so a release must not change the digest of any value.
  */
@@ -55,6 +62,7 @@ public final class ValueDigest {
 
   private static final int MAX_DEPTH = 100;
   private static final int CHARS_PER_PART = 64;
+  private static final int BYTES_PER_MESSAGE_PART = 16;
   private static final long BACK_REFERENCE = 0x6379636C65L;
 
   private final long mostParts;
@@ -135,7 +143,7 @@ public final class ValueDigest {
       return flag ? mix(-1) + 1 : 0;
     } else if (value instanceof Enum<?> constant) {
       return StoredNames.of(constant);
-    } else if (depth == MAX_DEPTH) {
+    } else if (depth >= MAX_DEPTH) {
       isTooDeep = true;
       return 0;
     }
@@ -155,7 +163,7 @@ public final class ValueDigest {
     Path path = new Path(value, outer);
     long sum = names.type();
     for (StoredNames.Named field : names.fields()) {
-      long content = digest(ValueClass.read(field.field(), value), path, depth);
+      long content = ofField(value, field, path, depth);
       sum += content == 0 ? 0 : mix(field.name() + content);
     }
     parts += sum == 0 ? 0 : 1;
@@ -196,6 +204,41 @@ public final class ValueDigest {
     details = mix(details + detail + 1);
   }
 
+  private long ofField(Object owner, StoredNames.Named named, Path path, int depth) {
+    Object value = ValueClass.read(named.field(), owner);
+    Method getter = named.getter();
+    if (isOfSameObject) {
+      return digest(value, path, depth);
+    } else if (value == null && getter != null && !hasGivenUp()) {
+      value = lazyValue(owner, named.field(), getter);
+    }
+    // Such a field may come back from a snapshot as a list, whatever it held before.
+    return named.field().getType() == Collection.class && value instanceof Collection<?> elements
+        ? ofElements(elements, false, path, depth + 1)
+        : digest(value, path, depth);
+  }
+
+  /**
+   * Returns what the getter puts into an empty field, and empties the field again. A serializer
+   * calls the getters at other moments on each member, which must make no difference.
+   */
+  private static @Nullable Object lazyValue(Object owner, Field field, Method getter) {
+    try {
+      try {
+        getter.invoke(owner);
+      } catch (InvocationTargetException e) {
+        UserCode.rethrowIfFatal(Objects.requireNonNullElse(e.getCause(), e));
+      }
+      Object value = field.get(owner);
+      if (value != null) {
+        field.set(owner, null);
+      }
+      return value;
+    } catch (IllegalAccessException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
   @SuppressWarnings("JavaUtilDate") // the application has chosen that class
   private long ofOther(Object value, StoredNames names, @Nullable Path path, int depth) {
     if (value instanceof Map<?, ?> map) {
@@ -203,7 +246,7 @@ public final class ValueDigest {
     } else if (value instanceof Map.Entry<?, ?> entry) {
       return mix(digest(entry.getKey(), path, depth) + 1) + digest(entry.getValue(), path, depth);
     } else if (value instanceof Collection<?> elements) {
-      return ofElements(elements, value instanceof List || value instanceof Deque, path, depth);
+      return ofElements(elements, isSequence(elements), path, depth);
     } else if (value instanceof Optional<?> optional) {
       return optional.isEmpty() ? 0 : present(digest(optional.get(), path, depth));
     } else if (value instanceof Option<?> option) {
@@ -221,7 +264,7 @@ public final class ValueDigest {
     } else if (ValueClass.of(value).isOpaque()) {
       return hasStableText(value)
           ? ofText(value.toString())
-          : isOfSameObject ? ofOpaqueSameObject(value, path, depth) : 0;
+          : isOfSameObject ? ofOpaqueSameObject(value, path, depth) : ofMessage(value);
     } else if (value instanceof Iterable<?> elements
         && ValueClass.of(value).hasEquals()
         && !(value instanceof Record)) {
@@ -233,6 +276,29 @@ public final class ValueDigest {
       return sum;
     }
     return ofFields(value, names, path, depth);
+  }
+
+  private static boolean isSequence(Collection<?> elements) {
+    return elements instanceof List
+        || (elements instanceof Queue
+            && !(elements instanceof PriorityQueue || elements instanceof PriorityBlockingQueue));
+  }
+
+  /**
+   * Hashes the bytes of a message of Protocol Buffers without their order, which depends on the
+   * history of its maps. Returns 0 for any other object.
+   */
+  private long ofMessage(Object value) {
+    ProtobufMessage message = ProtobufMessage.of(value);
+    if (message == null) {
+      return 0;
+    }
+    parts += message.size() / BYTES_PER_MESSAGE_PART;
+    long sum = 0;
+    for (byte one : hasGivenUp() ? new byte[0] : message.bytes()) {
+      sum += mix(one + 129);
+    }
+    return sum;
   }
 
   private long ofElements(

@@ -16,6 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.apache.pekko.protobufv3.internal.Int64Value;
+import org.apache.pekko.protobufv3.internal.Struct;
+import org.apache.pekko.protobufv3.internal.Value;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import scala.Option;
@@ -158,6 +161,50 @@ class ValueDigestTest {
 
     assertThat(digest(used)).isEqualTo(digest(new Name("a")));
     assertThat(digest(new Object())).isEqualTo(digest(new Object()));
+  }
+
+  static final class Cart {
+    final List<Integer> prices = new ArrayList<>(List.of(1, 2, 3));
+    private @Nullable Integer cachedTotal;
+    transient int additions;
+
+    public int getTotal() {
+      if (cachedTotal == null) {
+        additions++;
+        cachedTotal = prices.stream().mapToInt(price -> price).sum();
+      }
+      return cachedTotal;
+    }
+  }
+
+  @Test
+  void a_lazy_field_counts_the_same_before_its_first_use_and_is_left_empty() {
+    Cart used = new Cart();
+    Cart unused = new Cart();
+
+    assertThat(used.getTotal()).isEqualTo(6);
+    assertThat(digest(unused)).isEqualTo(digest(used));
+    assertThat(unused.cachedTotal).isNull();
+  }
+
+  @Test
+  void a_lazy_field_of_a_value_that_is_too_large_is_not_computed() {
+    Cart cart = new Cart();
+
+    assertThat(new ValueDigest(2).digest(cart)).isEqualTo(ValueDigest.UNKNOWN);
+    assertThat(cart.additions).isZero();
+  }
+
+  @Test
+  void messages_of_protocol_buffers_count_without_the_order_of_their_maps() {
+    assertThat(ValueDigest.ofReply(Int64Value.of(12)))
+        .isNotEqualTo(ValueDigest.ofReply(Int64Value.of(21)));
+    assertThat(digest(struct("a", "b"))).isEqualTo(digest(struct("b", "a")));
+  }
+
+  private static Struct struct(String first, String second) {
+    Value any = Value.newBuilder().setBoolValue(true).build();
+    return Struct.newBuilder().putFields(first, any).putFields(second, any).build();
   }
 
   @Test
