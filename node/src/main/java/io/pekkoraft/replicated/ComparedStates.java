@@ -26,39 +26,21 @@ public final class ComparedStates extends Setup {
 
   private record Step(String name, int version, long state, long command) {}
 
-  private final int mostBytes;
-
   /** The serialized state after each recent step, from the first member that took the step. */
   private final Map<Step, byte[]> firsts = new LinkedHashMap<>();
 
   /** The newest step, until a second member has taken it. */
   private @Nullable Step uncompared;
 
-  /**
-   * @param mostBytes the size above which a state is not compared
-   */
-  public ComparedStates(int mostBytes) {
-    this.mostBytes = mostBytes;
-  }
-
   /** Returns whether only one member has applied the newest command. */
   public boolean awaitsComparison() {
     return uncompared != null;
   }
 
-  /**
-   * Notes the state before a command, and returns the check of the state after it.
-   *
-   * @param stateBytes the size that the state had recently
-   */
+  /** Notes the state before a command, and returns the check of the state after it. */
   Consumer<Object> before(
-      String name,
-      int version,
-      byte[] command,
-      Object state,
-      int stateBytes,
-      SerializedValues values) {
-    byte[] before = stateBytes > mostBytes ? null : write(state, values);
+      String name, int version, byte[] command, Object state, SerializedValues values) {
+    byte[] before = write(state, values);
     if (before == null) {
       return after -> {};
     }

@@ -212,9 +212,7 @@ final class ReplicatedMachine<S>
     }
     OfSameObject before = watch.before(state);
     Consumer<Object> comparison =
-        compared == null
-            ? null
-            : compared.before(name, version, bytes, state, roundTrip.lastBytes(), values);
+        compared == null ? null : compared.before(name, version, bytes, state, values);
     Update<S, ?> update;
     try {
       update = Objects.requireNonNull(handler.function().apply(state, command), "it returned null");

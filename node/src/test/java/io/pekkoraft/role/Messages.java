@@ -453,7 +453,6 @@ public final class Messages {
           dueNanos,
           effectIndex,
           /* version= */ 1,
-          new int[0],
           heldIndex,
           heldHash,
           epoch,

@@ -17,13 +17,12 @@ final class LastChecks {
 
   private final VirtualWorld world;
   private final Oversights oversights;
-  private final ComparedStates states;
+  private final ComparedStates states = new ComparedStates();
   private boolean done;
 
   LastChecks(VirtualWorld world) {
     this.world = world;
     this.oversights = world.oversights();
-    this.states = new ComparedStates(Integer.MAX_VALUE);
   }
 
   ComparedStates states() {
