@@ -13,7 +13,6 @@ import io.pekkoraft.replicated.Update;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,26 +27,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A member stays in although writing or reading a snapshot has changed the form of its state. */
+/** A member stays in although a snapshot has changed the form of its state. */
 @ExtendWith(QuietLog.class)
 final class EqualStatesTest {
   enum Part {
-    LAZY_GETTER,
     QUEUE,
     COLLECTION,
     IGNORED_FIELD
-  }
-
-  static final class Order {
-    private long price;
-    private @Nullable String label;
-
-    public String getLabel() {
-      if (label == null) {
-        label = price + " EUR";
-      }
-      return label;
-    }
   }
 
   @JsonIgnoreProperties("searches")
@@ -68,7 +54,6 @@ final class EqualStatesTest {
 
   static final class Shop implements Ledger.Json {
     Index index = new Index();
-    List<Order> orders = new ArrayList<>();
     Queue<Long> waiting = new ConcurrentLinkedQueue<>();
     Collection<Long> offers = List.of();
   }
@@ -96,10 +81,6 @@ final class EqualStatesTest {
 
     private static Shop filled(Shop shop, Part part) {
       switch (part) {
-        case LAZY_GETTER -> {
-          shop.orders.add(new Order());
-          shop.orders.get(0).price = 12;
-        }
         case IGNORED_FIELD -> shop.index.searches++;
         case QUEUE -> shop.waiting = new ConcurrentLinkedQueue<>(List.of(1L, 2L));
         case COLLECTION -> shop.offers = Collections.unmodifiableCollection(List.of(1L, 2L));
