@@ -7,6 +7,7 @@ import io.pekkoraft.replicated.Query;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.Update;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,8 +36,10 @@ class Ledger extends Replicated<Ledger.Amounts> {
 
   record Misbehave(@JsonProperty("how") String how) implements Command<Object>, Json {}
 
-  /** Replies with the same amounts, in an order that varies between members. */
-  record Shuffled() implements Command<Amounts>, Json {}
+  /** Replies with the same set, in an order that varies between members. */
+  record Shuffled() implements Command<Distinct>, Json {}
+
+  record Distinct(@JsonProperty("all") LinkedHashSet<Long> all) implements Json {}
 
   record Text(@JsonProperty("text") String text) implements Json {}
 
@@ -100,8 +103,8 @@ class Ledger extends Replicated<Ledger.Amounts> {
             (state, command) ->
                 Update.of(
                     state,
-                    new Amounts(
-                        CALLS.incrementAndGet() % 2 == 0 ? List.of(1L, 2L) : List.of(2L, 1L))))
+                    new Distinct(new LinkedHashSet<>(
+                        CALLS.incrementAndGet() % 2 == 0 ? List.of(1L, 2L) : List.of(2L, 1L)))))
         .onQuery(Sum.class, (state, query) -> state.sum())
         .onQuery(Get.class, (state, query) -> state.all().get(query.index()));
   }

@@ -655,7 +655,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void the_comparison_of_replies_ignores_element_order_and_exception_messages() {
+  void the_comparison_of_replies_ignores_the_order_of_a_set_and_exception_messages() {
     try (Processes group = new Processes()) {
       group.cluster.expectError(IllegalStateException.class);
       group.cluster.expectError(NoClassDefFoundError.class);
