@@ -48,6 +48,7 @@ public final class Applier {
   public static final long UNKNOWN = Long.MAX_VALUE;
 
   private static final byte[] NOTHING = {};
+  private static final int[] NO_RESULTS = {};
 
   private final MachineAdapter machine;
   private final SnapshotFileAccess files;
@@ -437,6 +438,7 @@ public final class Applier {
         own.dueNanos(),
         own.effectIndex(),
         own.version(),
+        NO_RESULTS,
         ahead == null ? 0 : ahead.index(),
         ahead == null ? 0 : ahead.hash(),
         own.epoch(),

@@ -281,6 +281,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *     session, or {@link Long#MAX_VALUE} if nothing does
    * @param effectIndex the index of the latest entry with a pending effect, or 0 if there is none
    * @param version the version of the state machine that is active at {@code index}
+   * @param results always empty
    * @param heldIndex the last index in the state machine's own store if the store is ahead of
    *     {@code index} or has kept its state in a restore, and otherwise 0. The entry at {@code
    *     heldIndex} is committed, even if this member's commit index is lower
@@ -288,12 +289,14 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param epoch the latest epoch that is recorded in the log, or 0 if there is none
    * @param needsEpoch whether the state needs the current epoch to be recorded in the log
    */
+  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Applied(
       long index,
       long logTimeNanos,
       long dueNanos,
       long effectIndex,
       int version,
+      int[] results,
       long heldIndex,
       long heldHash,
       long epoch,
@@ -307,17 +310,34 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
         long dueNanos,
         long effectIndex,
         int version,
+        int[] results,
         long heldIndex,
         long heldHash) {
-      this(index, logTimeNanos, dueNanos, effectIndex, version, heldIndex, heldHash, 0, false);
+      this(
+          index,
+          logTimeNanos,
+          dueNanos,
+          effectIndex,
+          version,
+          results,
+          heldIndex,
+          heldHash,
+          0,
+          false);
     }
 
     /**
      * Creates the message for a state that has no epoch, and whose store is not ahead of {@code
      * index}.
      */
-    public Applied(long index, long logTimeNanos, long dueNanos, long effectIndex, int version) {
-      this(index, logTimeNanos, dueNanos, effectIndex, version, 0, 0);
+    public Applied(
+        long index,
+        long logTimeNanos,
+        long dueNanos,
+        long effectIndex,
+        int version,
+        int[] results) {
+      this(index, logTimeNanos, dueNanos, effectIndex, version, results, 0, 0);
     }
 
     /** Creates the message for a state that does not use time. */
@@ -327,7 +347,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     /** Creates the message for a state that has no effects and is at version 1. */
     public Applied(long index, long logTimeNanos, long dueNanos) {
-      this(index, logTimeNanos, dueNanos, 0, 1);
+      this(index, logTimeNanos, dueNanos, 0, 1, new int[0]);
     }
 
     @Override

@@ -453,6 +453,7 @@ public final class Messages {
           dueNanos,
           effectIndex,
           /* version= */ 1,
+          new int[0],
           heldIndex,
           heldHash,
           epoch,

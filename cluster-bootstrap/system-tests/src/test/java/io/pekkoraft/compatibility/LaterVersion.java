@@ -36,7 +36,7 @@ final class LaterVersion {
           "codec/FrameSerializer.java",
           Map.of("write(output, value);", "write(output, value); output.writeLong(7);"),
           "message/Feature.java",
-          Map.of("RESULTS(0),", "RESULTS(0), OF_A_LATER_VERSION(17),"),
+          Map.of("EPOCHS(2),", "EPOCHS(2), OF_A_LATER_VERSION(17),"),
           "codec/Traces.java", // Appended fields require the optional traces to be written,
           Map.of("if (count > 0 || isFollowed) {", "if (count >= 0) {"),
           "codec/ClientSerializers.java", // and also the optional epoch.
