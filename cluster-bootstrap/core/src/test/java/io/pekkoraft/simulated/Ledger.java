@@ -103,8 +103,9 @@ class Ledger extends Replicated<Ledger.Amounts> {
             (state, command) ->
                 Update.of(
                     state,
-                    new Distinct(new LinkedHashSet<>(
-                        CALLS.incrementAndGet() % 2 == 0 ? List.of(1L, 2L) : List.of(2L, 1L)))))
+                    new Distinct(
+                        new LinkedHashSet<>(
+                            CALLS.incrementAndGet() % 2 == 0 ? List.of(1L, 2L) : List.of(2L, 1L)))))
         .onQuery(Sum.class, (state, query) -> state.sum())
         .onQuery(Get.class, (state, query) -> state.all().get(query.index()));
   }
