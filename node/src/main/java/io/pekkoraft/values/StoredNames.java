@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the digest of the name that tells this class from its siblings, or 0. Only a named
  *     subtype and a class without fields have such a name
- * @param possibleCaches the stored fields that are left out of {@code fields}
+ * @param fields the stored fields that members compare
+ * @param possibleCaches the stored fields that may be computed on demand. Those that the class
+ *     exposes as data are in {@code fields} too
  */
 record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   /**
@@ -68,9 +70,11 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
       if (is(Modifier.TRANSIENT, field) || isIgnored(type, field, name)) {
         continue;
       }
-      if (hasCaches && mayBeCache(field)) {
+      boolean mayBeCache = hasCaches && mayBeCache(field);
+      if (mayBeCache) {
         caches.add(field);
-      } else {
+      }
+      if (!mayBeCache || isExposed(field)) {
         fields.add(new Named(field, ValueDigest.ofText(name), getterOf(field)));
       }
     }
@@ -93,6 +97,23 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
             || field.getName().toLowerCase(Locale.ROOT).contains("hash")
             || Stream.of(field.getDeclaringClass().getDeclaredFields())
                 .anyMatch(other -> other.getName().startsWith("bitmap$"))); // Scala's lazy values
+  }
+
+  /**
+   * Returns whether other classes can get or set an object in the field without finding an empty
+   * cache. A method with the field's own name proves nothing, because it may compute the value.
+   */
+  private static boolean isExposed(Field field) {
+    if (field.getType().isPrimitive()) {
+      return false;
+    }
+    List<String> methods =
+        Stream.of(field.getDeclaringClass().getDeclaredMethods()).map(Method::getName).toList();
+    String name = field.getName();
+    return getterOf(field) != null
+        || methods.stream().anyMatch(("set" + name)::equalsIgnoreCase)
+        || methods.contains(name + "_$eq") // a variable of Scala
+        || !(is(Modifier.PRIVATE, field) || methods.contains(name));
   }
 
   private static boolean isIgnored(Class<?> type, Field field, String name) {

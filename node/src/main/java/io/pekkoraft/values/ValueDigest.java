@@ -163,7 +163,8 @@ public final class ValueDigest {
     Path path = new Path(value, outer);
     long sum = names.type();
     for (StoredNames.Named field : names.fields()) {
-      long content = ofField(value, field, path, depth);
+      boolean isDetail = isOfSameObject && names.possibleCaches().contains(field.field());
+      long content = isDetail ? 0 : ofField(value, field, path, depth);
       sum += content == 0 ? 0 : mix(field.name() + content);
     }
     parts += sum == 0 ? 0 : 1;

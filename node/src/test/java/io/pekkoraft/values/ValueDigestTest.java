@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,11 +49,18 @@ class ValueDigestTest {
 
   static final class Name {
     final String text;
-    @Nullable String upper;
+    private @Nullable String upper;
     int hash;
 
     Name(String text) {
       this.text = text;
+    }
+
+    String upper() {
+      if (upper == null) {
+        upper = text.toUpperCase(Locale.ROOT);
+      }
+      return upper;
     }
 
     @Override
@@ -156,11 +164,53 @@ class ValueDigestTest {
   @Test
   void caches_and_unknown_objects_of_libraries_do_not_count() {
     Name used = new Name("a");
-    used.upper = "A";
     used.hash = 97;
 
+    assertThat(used.upper()).isEqualTo("A");
     assertThat(digest(used)).isEqualTo(digest(new Name("a")));
     assertThat(digest(new Object())).isEqualTo(digest(new Object()));
+  }
+
+  /** Equals any other seat with its number. */
+  static final class Seat {
+    final int number = 1;
+    @Nullable String note;
+    private @Nullable String owner;
+    private @Nullable String payer;
+
+    @Nullable String getOwner() {
+      return owner;
+    }
+
+    @Nullable String payer() {
+      return payer;
+    }
+
+    void setPayer(String payer) {
+      this.payer = payer;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Seat seat && seat.number == number;
+    }
+
+    @Override
+    public int hashCode() {
+      return number;
+    }
+  }
+
+  @Test
+  void the_variables_of_an_entity_count_although_its_equals_ignores_them() {
+    List<Seat> seats = Stream.generate(Seat::new).limit(4).toList();
+    seats.get(1).note = "Ann";
+    seats.get(2).owner = "Ann";
+    seats.get(3).setPayer("Ann");
+
+    assertThat(seats).map(ValueDigest::of).doesNotHaveDuplicates();
+    assertThat(seats).map(Seat::getOwner).containsExactly(null, null, "Ann", null);
+    assertThat(seats).map(Seat::payer).containsExactly(null, null, null, "Ann");
   }
 
   static final class Cart {
