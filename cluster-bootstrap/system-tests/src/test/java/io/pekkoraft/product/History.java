@@ -3,6 +3,7 @@ package io.pekkoraft.product;
 import io.pekkoraft.api.Outcome;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -68,7 +69,10 @@ final class History {
         () -> "command " + command + " was applied, but answered with " + refused.get(command));
   }
 
-  /** Proposes a command that is never proposed again, and checks its outcome. */
+  /**
+   * Proposes a command that is never proposed again, and checks its outcome. The caller reuses its
+   * array at once.
+   */
   void propose(
       AppProcess process,
       LedgerCommand command,
@@ -76,10 +80,13 @@ final class History {
       BiFunction<byte[], Duration, CompletionStage<Outcome>> way,
       Consumer<Outcome> then) {
     Era asked = era;
+    byte[] bytes = command.toBytes();
+    CompletionStage<Outcome> proposed = way.apply(bytes, timeout);
+    Arrays.fill(bytes, (byte) 0);
     process.request(
         "a command",
         timeout,
-        way.apply(command.toBytes(), timeout),
+        proposed,
         outcome -> {
           if (outcome instanceof Outcome.Committed committed) {
             confirm(process, command, asked, committed);

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,7 @@ class Ledger implements StateMachine {
         }
       }
     }
+    Arrays.fill(bytes, (byte) 0); // neither the log nor an effect may share this array
     state = history.apply(state, command.id(), version);
     era.add(state, node);
     if (context.index() <= editedThrough) {
