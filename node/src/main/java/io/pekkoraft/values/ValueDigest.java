@@ -162,10 +162,24 @@ public final class ValueDigest {
     }
     Path path = new Path(value, outer);
     long sum = names.type();
-    for (StoredNames.Named field : names.fields()) {
-      boolean isDetail = isOfSameObject && names.possibleCaches().contains(field.field());
-      long content = isDetail ? 0 : ofField(value, field, path, depth);
-      sum += content == 0 ? 0 : mix(field.name() + content);
+    SavedVariables saved = null;
+    try {
+      for (StoredNames.Named field : names.fields()) {
+        Method getter = isOfSameObject || hasGivenUp() ? null : field.getter();
+        if (getter != null && ValueClass.read(field.field(), value) == null) {
+          // A serializer calls the getters at other moments on each member, which must make no
+          // difference. A getter may set further fields, such as a flag, so all are put back.
+          saved = saved == null ? new SavedVariables(value) : saved;
+          call(getter, value);
+        }
+        boolean isDetail = isOfSameObject && names.possibleCaches().contains(field.field());
+        long content = isDetail ? 0 : ofField(value, field.field(), path, depth);
+        sum += content == 0 ? 0 : mix(field.name() + content);
+      }
+    } finally {
+      if (saved != null) {
+        saved.restore();
+      }
     }
     parts += sum == 0 ? 0 : 1;
     if (isOfSameObject) {
@@ -205,36 +219,21 @@ public final class ValueDigest {
     details = mix(details + detail + 1);
   }
 
-  private long ofField(Object owner, StoredNames.Named named, Path path, int depth) {
-    Object value = ValueClass.read(named.field(), owner);
-    Method getter = named.getter();
-    if (isOfSameObject) {
-      return digest(value, path, depth);
-    } else if (value == null && getter != null && !hasGivenUp()) {
-      value = lazyValue(owner, named.field(), getter);
-    }
+  private long ofField(Object owner, Field field, Path path, int depth) {
+    Object value = ValueClass.read(field, owner);
     // Such a field may come back from a snapshot as a list, whatever it held before.
-    return named.field().getType() == Collection.class && value instanceof Collection<?> elements
+    return !isOfSameObject
+            && field.getType() == Collection.class
+            && value instanceof Collection<?> elements
         ? ofElements(elements, false, path, depth + 1)
         : digest(value, path, depth);
   }
 
-  /**
-   * Returns what the getter puts into an empty field, and empties the field again. A serializer
-   * calls the getters at other moments on each member, which must make no difference.
-   */
-  private static @Nullable Object lazyValue(Object owner, Field field, Method getter) {
+  private static void call(Method getter, Object owner) {
     try {
-      try {
-        getter.invoke(owner);
-      } catch (InvocationTargetException e) {
-        UserCode.rethrowIfFatal(Objects.requireNonNullElse(e.getCause(), e));
-      }
-      Object value = field.get(owner);
-      if (value != null) {
-        field.set(owner, null);
-      }
-      return value;
+      getter.invoke(owner);
+    } catch (InvocationTargetException e) {
+      UserCode.rethrowIfFatal(Objects.requireNonNullElse(e.getCause(), e));
     } catch (IllegalAccessException impossible) {
       throw new IllegalStateException(impossible);
     }

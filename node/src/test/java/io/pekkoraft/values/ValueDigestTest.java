@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.pekko.protobufv3.internal.Int64Value;
 import org.apache.pekko.protobufv3.internal.Struct;
@@ -216,11 +218,11 @@ class ValueDigestTest {
   static final class Cart {
     final List<Integer> prices = new ArrayList<>(List.of(1, 2, 3));
     private @Nullable Integer cachedTotal;
-    transient int additions;
+    final transient AtomicInteger additions = new AtomicInteger();
 
     public int getTotal() {
       if (cachedTotal == null) {
-        additions++;
+        additions.incrementAndGet();
         cachedTotal = prices.stream().mapToInt(price -> price).sum();
       }
       return cachedTotal;
@@ -237,12 +239,61 @@ class ValueDigestTest {
     assertThat(unused.cachedTotal).isNull();
   }
 
+  /** Computes both ends at once. */
+  static final class Bids {
+    final List<Integer> all = List.of(10, 30, 20);
+    private @Nullable Integer lowest;
+    private @Nullable Integer highest;
+
+    public @Nullable Integer getLowest() {
+      compute();
+      return lowest;
+    }
+
+    public @Nullable Integer getHighest() {
+      compute();
+      return highest;
+    }
+
+    private void compute() {
+      if (highest == null) {
+        lowest = Collections.min(all);
+        highest = Collections.max(all);
+      }
+    }
+  }
+
+  /** Knows by a flag whether its total is up to date. */
+  static final class Invoice {
+    private @Nullable Integer total;
+    private transient boolean isStale = true;
+
+    public @Nullable Integer getTotal() {
+      if (isStale) {
+        total = 6;
+        isStale = false;
+      }
+      return total;
+    }
+  }
+
+  @Test
+  void a_getter_that_sets_further_fields_answers_the_same_after_a_digest() {
+    Bids bids = new Bids();
+    Invoice invoice = new Invoice();
+    long unused = digest(List.of(bids, invoice));
+
+    assertThat(Arrays.asList(bids.getLowest(), bids.getHighest(), invoice.getTotal()))
+        .containsExactly(10, 30, 6);
+    assertThat(digest(List.of(bids, invoice))).isEqualTo(unused);
+  }
+
   @Test
   void a_lazy_field_of_a_value_that_is_too_large_is_not_computed() {
     Cart cart = new Cart();
 
     assertThat(new ValueDigest(2).digest(cart)).isEqualTo(ValueDigest.UNKNOWN);
-    assertThat(cart.additions).isZero();
+    assertThat(cart.additions).hasValue(0);
   }
 
   @Test
