@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The fields that hold the content of a class, and the digests of the names under which they are
  * stored. Jackson's annotations are recognized by name, because Jackson is optional.
  *
- * @param type the digest of the name that tells this class from its siblings, or 0. Only a named
- *     subtype and a class without fields have such a name
+ * @param type the digest of the name that tells this class from its siblings, or 0. Only a subtype
+ *     whose name Jackson stores and a class without fields have such a name
  * @param fields the stored fields that members compare
  * @param possibleCaches the stored fields that may be computed on demand. Those that the class
  *     exposes as data are in {@code fields} too
@@ -82,7 +83,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
     fields.sort(Comparator.comparing(named -> named.getter() != null));
     String own = fields.isEmpty() && !type.isSynthetic() ? type.getSimpleName() : "";
     return new StoredNames(
-        ValueDigest.ofText(subtypeName(type).orElse(own)),
+        ValueDigest.ofText(subtypeName(type).or(() -> defaultName(type)).orElse(own)),
         List.copyOf(fields),
         List.copyOf(caches));
   }
@@ -173,6 +174,18 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
     return firstName(Stream.concat(listed, Stream.ofNullable(valueOf(type, "JsonTypeName"))));
   }
 
+  /** Returns the name that Jackson stores for a subtype that was given none, without a package. */
+  private static Optional<String> defaultName(Class<?> type) {
+    String name = type.getName().substring(type.getName().lastIndexOf('.') + 1);
+    return withSupertypes(type)
+        .map(at -> elementOf(at, "JsonTypeInfo", "use"))
+        .filter(Objects::nonNull)
+        .map(String::valueOf)
+        .findFirst()
+        .filter(use -> use.endsWith("NAME") || use.endsWith("CLASS"))
+        .map(use -> use.equals("SIMPLE_NAME") ? type.getSimpleName() : name);
+  }
+
   private static Stream<Class<?>> withSupertypes(Class<?> type) {
     return Stream.concat(
         Stream.of(type),
@@ -190,9 +203,14 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   }
 
   private static @Nullable Object valueOf(AnnotatedElement place, String annotation) {
+    return elementOf(place, annotation, "value");
+  }
+
+  private static @Nullable Object elementOf(
+      AnnotatedElement place, String annotation, String name) {
     for (Annotation present : place.getDeclaredAnnotations()) {
       if (present.annotationType().getName().equals(JACKSON + annotation)) {
-        return element(present, "value");
+        return element(present, name);
       }
     }
     return null;

@@ -88,7 +88,7 @@ public final class ValueDigest {
 
   /**
    * @param mostParts the size above which {@link #digest} gives up. Each element of a collection,
-   *     each object that is not empty and every 64 characters count as one part
+   *     each nested object that is not empty and every 64 characters count as one part
    */
   public ValueDigest(long mostParts) {
     this.mostParts = mostParts;
@@ -108,8 +108,14 @@ public final class ValueDigest {
 
   /** Also hashes the name of the reply's class, which may be all that tells two replies apart. */
   public static long ofReply(Object reply) {
-    String type = ValueClass.of(reply).isOpaque() ? "" : reply.getClass().getSimpleName();
-    return ofText(type) + new ValueDigest(MAX_REPLY_PARTS).digest(reply);
+    if (reply instanceof Optional<?> optional && optional.isPresent()) {
+      return mix(ofReply(optional.get()) + 1);
+    }
+    long content = new ValueDigest(MAX_REPLY_PARTS).digest(reply);
+    // The name counts once, so that a class without fields can get its first one.
+    return ValueClass.of(reply).isOpaque()
+        ? content
+        : content - StoredNames.ofClass(reply).type() + ofText(reply.getClass().getSimpleName());
   }
 
   /** Returns the digest, or {@link #UNKNOWN}. That choice also depends only on the content. */
@@ -181,7 +187,8 @@ public final class ValueDigest {
         saved.restore();
       }
     }
-    parts += sum == 0 ? 0 : 1;
+    // A new field with a default fills an empty state, which must not change the state's size.
+    parts += sum == 0 || depth == 1 ? 0 : 1;
     if (isOfSameObject) {
       addDetailsOfFields(value, names, path, depth);
     }

@@ -141,6 +141,22 @@ class ValueDigestTest {
   }
 
   @Test
+  void replies_differ_by_their_class_also_inside_an_optional() {
+    assertThat(
+            List.of(
+                new Granted(),
+                new Denied(),
+                Optional.empty(),
+                Optional.of(0),
+                Optional.of(new Granted()),
+                Optional.of(new Denied()),
+                Optional.of(new Move(1, 2)),
+                Optional.of(new Renamed(2, 1))))
+        .map(ValueDigest::ofReply)
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
   void the_order_of_sets_and_maps_and_the_sharing_of_references_do_not_count() {
     Move move = new Move(1, 2);
 
