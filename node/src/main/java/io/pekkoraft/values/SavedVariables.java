@@ -4,6 +4,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The values that an object's own variable fields had at one moment, transient ones included. */
@@ -19,6 +20,10 @@ final class SavedVariables {
     for (int i = 0; i < values.length; i++) {
       values[i] = ValueClass.read(fields.get(i), owner);
     }
+  }
+
+  boolean areUnchanged() {
+    return IntStream.range(0, values.length).noneMatch(this::hasChanged);
   }
 
   void restore() {

@@ -1,5 +1,7 @@
 package io.pekkoraft.values;
 
+import com.esotericsoftware.kryo.kryo5.objenesis.ObjenesisStd;
+import io.pekkoraft.callback.UserCode;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -75,7 +77,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
       if (mayBeCache) {
         caches.add(field);
       }
-      if (!mayBeCache || isExposed(field)) {
+      if (!mayBeCache || isExposed(field) || hasPlainAccessor(type, field)) {
         fields.add(new Named(field, ValueDigest.ofText(name), getterOf(field)));
       }
     }
@@ -115,6 +117,27 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         || methods.stream().anyMatch(("set" + name)::equalsIgnoreCase)
         || methods.contains(name + "_$eq") // a variable of Scala
         || !(is(Modifier.PRIVATE, field) || methods.contains(name));
+  }
+
+  /**
+   * Returns whether the method with the field's name computes nothing. It is tried on a blank
+   * instance, where a method that fills a cache either sets a field or throws.
+   */
+  private static boolean hasPlainAccessor(Class<?> type, Field field) {
+    if (field.getType().isPrimitive()) {
+      return false;
+    }
+    try {
+      Method accessor = field.getDeclaringClass().getDeclaredMethod(field.getName());
+      Object blank = new ObjenesisStd(false).newInstance(type);
+      SavedVariables before = new SavedVariables(blank);
+      accessor.setAccessible(true);
+      accessor.invoke(blank);
+      return before.areUnchanged();
+    } catch (ReflectiveOperationException noneOrFailed) {
+      UserCode.rethrowIfFatal(Objects.requireNonNullElse(noneOrFailed.getCause(), noneOrFailed));
+      return false;
+    }
   }
 
   private static boolean isIgnored(Class<?> type, Field field, String name) {

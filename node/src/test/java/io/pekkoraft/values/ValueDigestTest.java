@@ -231,6 +231,42 @@ class ValueDigestTest {
     assertThat(seats).map(Seat::payer).containsExactly(null, null, null, "Ann");
   }
 
+  /** Has neither a {@code get} nor a {@code set} method. */
+  static class Ticket {
+    final int number = 1;
+    private @Nullable String owner;
+
+    Ticket soldTo(String buyer) {
+      owner = buyer;
+      return this;
+    }
+
+    Optional<String> owner() {
+      return Optional.ofNullable(owner);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Ticket ticket && ticket.number == number;
+    }
+
+    @Override
+    public int hashCode() {
+      return number;
+    }
+  }
+
+  record SoldTicket(int number, String owner) {}
+
+  @Test
+  void a_variable_counts_if_the_method_with_its_name_only_reads_it() {
+    Ticket ticket = new Ticket().soldTo("Ann");
+
+    assertThat(digest(ticket))
+        .isNotEqualTo(digest(new Ticket().soldTo("Bob")))
+        .isEqualTo(digest(new SoldTicket(1, ticket.owner().orElseThrow())));
+  }
+
   static final class Cart {
     final List<Integer> prices = new ArrayList<>(List.of(1, 2, 3));
     private @Nullable Integer cachedTotal;
