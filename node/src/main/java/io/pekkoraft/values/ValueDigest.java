@@ -272,9 +272,7 @@ public final class ValueDigest {
       return hasStableText(value)
           ? ofText(value.toString())
           : isOfSameObject ? ofOpaqueSameObject(value, path, depth) : ofMessage(value);
-    } else if (value instanceof Iterable<?> elements
-        && ValueClass.of(value).hasEquals()
-        && !(value instanceof Record)) {
+    } else if (value instanceof Iterable<?> elements && isOwnKindOfCollection(value)) {
       // The fields of another library's collection may depend on the order of its changes.
       long sum = 0;
       for (var next = elements.iterator(); next.hasNext() && !hasGivenUp(); parts++) {
@@ -283,6 +281,22 @@ public final class ValueDigest {
       return sum;
     }
     return ofFields(value, names, path, depth);
+  }
+
+  /**
+   * Tells an iterable that arranges its elements itself from one that has further content, such as
+   * a cart around a list, or a node of Jackson's tree.
+   */
+  private static boolean isOwnKindOfCollection(Object iterable) {
+    ValueClass kind = ValueClass.of(iterable);
+    return kind.hasEquals()
+        && !(iterable instanceof Record)
+        && !iterable.getClass().getName().startsWith("com.fasterxml.jackson.databind.node.")
+        && StoredNames.ofClass(iterable).fields().stream()
+            .map(named -> named.field().getType())
+            .noneMatch(
+                type ->
+                    Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type));
   }
 
   private static boolean isSequence(Collection<?> elements) {

@@ -9,6 +9,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -265,6 +266,45 @@ class ValueDigestTest {
     assertThat(digest(ticket))
         .isNotEqualTo(digest(new Ticket().soldTo("Bob")))
         .isEqualTo(digest(new SoldTicket(1, ticket.owner().orElseThrow())));
+  }
+
+  /** Like a collection of another library, whose array can have room to spare. */
+  static class Digits implements Iterable<Integer> {
+    private final int[] digits;
+
+    Digits(int room) {
+      digits = Arrays.copyOf(new int[] {1, 2}, 2 + room);
+    }
+
+    @Override
+    public Iterator<Integer> iterator() {
+      return Arrays.stream(digits, 0, 2).iterator();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Digits;
+    }
+
+    @Override
+    public int hashCode() {
+      return 1;
+    }
+  }
+
+  static final class NotedDigits extends Digits {
+    final List<String> notes;
+
+    NotedDigits(String note) {
+      super(0);
+      notes = List.of(note);
+    }
+  }
+
+  @Test
+  void an_iterable_counts_by_its_fields_only_if_it_wraps_a_collection() {
+    assertThat(digest(new Digits(0))).isEqualTo(digest(new Digits(8)));
+    assertThat(digest(new NotedDigits("a"))).isNotEqualTo(digest(new NotedDigits("b")));
   }
 
   static final class Cart {

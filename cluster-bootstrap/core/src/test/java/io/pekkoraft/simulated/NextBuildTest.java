@@ -6,6 +6,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.machine.ResultChangedException;
@@ -129,6 +131,25 @@ final class NextBuildTest {
   void another_subtype_with_the_same_fields_is_noticed() {
     assertThat(troubleAfter(shop(Shop::new, new Paid(5)), shop(Shop::new, new Refunded(5))))
         .contains("other results");
+  }
+
+  static final class Document implements Ledger.Json {
+    final ObjectNode tree = JsonNodeFactory.instance.objectNode();
+  }
+
+  private static Build<Document> document(int value) {
+    return new Build<>(
+        Document::new,
+        (document, id) -> {
+          document.tree.put(id, value);
+          return Done.done();
+        });
+  }
+
+  @Test
+  void the_values_in_a_tree_of_jackson_count() {
+    assertThat(troubleAfter(document(12), document(12))).isEmpty();
+    assertThat(troubleAfter(document(12), document(21))).contains("other results");
   }
 
   /** Returns why the member with the next build is not ready, or an empty string. */
