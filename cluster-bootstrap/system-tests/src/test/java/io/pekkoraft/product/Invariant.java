@@ -16,7 +16,7 @@ enum Invariant {
   HOLDER_LEARNS("a holder learns of its loss"),
   SHUTDOWN_FREES("an orderly shutdown frees the holdings"),
   PAUSE_IS_UNSEEN("a living singleton keeps its messages and timers"),
-  WORK_ENDS_WITH_LEASE("a singleton without a lease pauses its child, and soon stops"),
+  WORK_ENDS_WITH_LEASE("a singleton without a lease pauses its child and soon stops"),
   SINGLETON_FINISHES("a singleton with a lease has time to stop"),
   EXPELLED_NEVER_RUNS("no node runs after its expulsion"),
   BUSY_NODE_IS_AWAITED("no successor starts beside a node that has left"),

@@ -95,7 +95,7 @@ class Ledger implements StateMachine {
         }
       }
     }
-    Arrays.fill(bytes, (byte) 0); // neither the log nor an effect may share this array
+    Arrays.fill(bytes, (byte) 0); // an effect must not share this array
     state = history.apply(state, command.id(), version);
     era.add(state, node);
     if (context.index() <= editedThrough) {
