@@ -1,5 +1,6 @@
 package io.pekkoraft.values;
 
+import static io.pekkoraft.values.Remedies.AS_STORED;
 import static io.pekkoraft.values.Remedies.DECLARE;
 import static io.pekkoraft.values.Remedies.DECLARE_OR_COPY;
 import static io.pekkoraft.values.Remedies.KEEP;
@@ -102,6 +103,10 @@ final class CopyComparison {
   private final IdentityHashMap<Object, Object> duplicates = new IdentityHashMap<>(0);
 
   private final Set<String> found = new LinkedHashSet<>();
+
+  /** The fields of a state that were taken for caches, and that members compare all the same. */
+  private final Set<String> doubtful = new LinkedHashSet<>();
+
   private long compared;
 
   private CopyComparison(@Nullable ChangesInPlace changes, @Nullable CopyComparison outer) {
@@ -118,7 +123,12 @@ final class CopyComparison {
     CopyComparison comparison = new CopyComparison(changes, null);
     comparison.compare(
         value, copy, new Place(null, value.getClass().getSimpleName(), 0, false, false));
-    return comparison.found;
+    // A member that reads such a copy from its snapshot would be contradicted.
+    boolean hasOtherDigest =
+        comparison.found.isEmpty()
+            && !comparison.doubtful.isEmpty()
+            && ValueDigest.of(value) != ValueDigest.of(copy);
+    return hasOtherDigest ? comparison.doubtful : comparison.found;
   }
 
   private void compare(@Nullable Object value, @Nullable Object copy, Place place) {
@@ -293,6 +303,13 @@ final class CopyComparison {
         Object copied = ValueClass.read(field, copy);
         if (!isEqual || !mayBeCache(field, mine, copied)) {
           compare(mine, copied, place.at(field.getName(), isEqual, isRecord));
+        } else if (changes != null
+            && doubtful.size() < MAX_DIFFERENCES
+            && !Objects.deepEquals(mine, copied)
+            && StoredNames.ofClass(value).fields().stream()
+                .anyMatch(named -> named.field().equals(field))) {
+          doubtful.add(
+              place.at(field.getName()).path() + " comes back with another value. " + AS_STORED);
         }
       }
     }

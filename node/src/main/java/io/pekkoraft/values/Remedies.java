@@ -16,6 +16,8 @@ final class Remedies {
   static final String KEEP_ORDER = "Make the serializer keep the order, or use a List";
   static final String NATURAL_ORDER =
       "Use keys or elements whose natural order is the one that you need";
+  static final String AS_STORED =
+      "Give it the value that its serializer stores, or make it transient if it is a cache";
   static final String ONCE =
       "Make the serializer write it once. With Jackson, mark its other getters with @JsonIgnore";
   static final String ONE_PLACE =

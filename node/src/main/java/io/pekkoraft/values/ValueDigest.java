@@ -172,14 +172,15 @@ public final class ValueDigest {
     try {
       for (StoredNames.Named field : names.fields()) {
         Method getter = isOfSameObject || hasGivenUp() ? null : field.getter();
-        if (getter != null && ValueClass.read(field.field(), value) == null) {
+        Object held = ValueClass.read(field.field(), value);
+        if (getter != null && held == null) {
           // A serializer calls the getters at other moments on each member, which must make no
           // difference. A getter may set further fields, such as a flag, so all are put back.
           saved = saved == null ? new SavedVariables(value) : saved;
-          call(getter, value);
+          held = readThrough(getter, field.field(), value);
         }
         boolean isDetail = isOfSameObject && names.possibleCaches().contains(field.field());
-        long content = isDetail ? 0 : ofField(value, field.field(), path, depth);
+        long content = isDetail ? 0 : ofField(held, field.field(), path, depth);
         sum += content == 0 ? 0 : mix(field.name() + content);
       }
     } finally {
@@ -226,8 +227,7 @@ public final class ValueDigest {
     details = mix(details + detail + 1);
   }
 
-  private long ofField(Object owner, Field field, Path path, int depth) {
-    Object value = ValueClass.read(field, owner);
+  private long ofField(@Nullable Object value, Field field, Path path, int depth) {
     // Such a field may come back from a snapshot as a list, whatever it held before.
     return !isOfSameObject
             && field.getType() == Collection.class
@@ -236,14 +236,21 @@ public final class ValueDigest {
         : digest(value, path, depth);
   }
 
-  private static void call(Method getter, Object owner) {
+  /**
+   * Returns what the getter puts into an empty field, or else the default that it returns. Jackson
+   * stores that default, so a member that has read a snapshot has it in the field.
+   */
+  private static @Nullable Object readThrough(Method getter, Field field, Object owner) {
+    Object returned = null;
     try {
-      getter.invoke(owner);
+      returned = getter.invoke(owner);
     } catch (InvocationTargetException e) {
       UserCode.rethrowIfFatal(Objects.requireNonNullElse(e.getCause(), e));
     } catch (IllegalAccessException impossible) {
       throw new IllegalStateException(impossible);
     }
+    Object held = ValueClass.read(field, owner);
+    return held == null && field.getType().isInstance(returned) ? returned : held;
   }
 
   @SuppressWarnings("JavaUtilDate") // the application has chosen that class

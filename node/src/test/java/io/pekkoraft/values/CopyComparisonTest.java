@@ -53,6 +53,40 @@ class CopyComparisonTest {
     return String.join("\n", found);
   }
 
+  /** Equals any other seat with its number. */
+  static final class Seat {
+    final int number = 1;
+    int price;
+    int hash;
+    @Nullable String owner;
+
+    Seat(int price, int hash, @Nullable String owner) {
+      this.price = price;
+      this.hash = hash;
+      this.owner = owner;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Seat seat && seat.number == number;
+    }
+
+    @Override
+    public int hashCode() {
+      return number;
+    }
+  }
+
+  @Test
+  void a_field_that_members_compare_is_no_cache_although_equals_ignores_it() {
+    Seat seat = new Seat(0, 7, null);
+
+    assertThat(found(seat, new Seat(0, 0, null))).isEmpty();
+    assertThat(found(seat, new Seat(0, 0, ""))).isEmpty();
+    assertThat(found(seat, new Seat(10, 0, null))).startsWith("Box.item.price comes back");
+    assertThat(found(seat, new Seat(0, 0, "Ann"))).startsWith("Box.item.owner comes back");
+  }
+
   @Test
   void a_lost_value_is_named_by_its_path() {
     assertThat(found(Map.of("secret", new Account(1, 0)), Map.of("secret", new Account(0, 0))))

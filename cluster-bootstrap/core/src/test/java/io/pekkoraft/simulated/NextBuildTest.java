@@ -2,7 +2,9 @@ package io.pekkoraft.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
@@ -152,32 +154,91 @@ final class NextBuildTest {
     assertThat(troubleAfter(document(12), document(21))).contains("other results");
   }
 
+  /** Equals any other price of its article. */
+  static final class Price {
+    final String article;
+    private @Nullable String currency;
+
+    @JsonCreator
+    Price(@JsonProperty("article") String article) {
+      this.article = article;
+    }
+
+    public String getCurrency() {
+      return currency == null ? "EUR" : currency;
+    }
+
+    public void setCurrency(String currency) {
+      this.currency = currency;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Price price && price.article.equals(article);
+    }
+
+    @Override
+    public int hashCode() {
+      return article.hashCode();
+    }
+  }
+
+  static final class Prices implements Ledger.Json {
+    final Map<String, Price> all = new HashMap<>();
+
+    Done add(String id) {
+      all.put(id, new Price(id));
+      return Done.done();
+    }
+  }
+
+  @Test
+  void a_snapshot_may_store_the_default_that_a_getter_returns() {
+    Build<Prices> build = new Build<>(Prices::new, Prices::add);
+
+    assertThat(troubleAfter(build, build, true)).isEmpty();
+  }
+
+  private static String troubleAfter(Replicated<?> first, Replicated<?> next) {
+    return troubleAfter(first, next, false);
+  }
+
   /** Returns why the member with the next build is not ready, or an empty string. */
-  private static String troubleAfter(Build<?> first, Build<?> next) {
-    Map<String, Build<?>> builds = new HashMap<>();
+  private static String troubleAfter(Replicated<?> first, Replicated<?> next, boolean hasSnapshot) {
+    Map<String, Replicated<?>> builds = new HashMap<>();
     Map<String, ReplicatedRef<?>> shops = new HashMap<>();
     ApplicationTestKit kit =
         ApplicationTestKit.of(
                 system -> {
                   String id = system.settings().config().getString("pekko-raft.node.id");
-                  Build<?> build = builds.getOrDefault(id, first);
+                  Replicated<?> build = builds.getOrDefault(id, first);
                   shops.put(id, PekkoRaft.get(system).start(build));
                 })
             .config(Ledger.BINDING)
             .toleratingLossyStates(); // as in production, which does not write each state
     try (ThreeMembers group = new ThreeMembers(kit)) {
-      for (int i = 0; i < 20; i++) { // each size of the state lasts for two entries
-        Order order = new Order("order " + i / 2);
-        group.ask("a", any -> Objects.requireNonNull(shops.get("a")).ask(order));
+      sendOrders(group, Objects.requireNonNull(shops.get("a")));
+      if (hasSnapshot) {
+        group.ask("c", member -> member.snapshot(ThreeMembers.TIMEOUT));
       }
-      group.cluster.elapse(Duration.ofMillis(300));
       group.cluster.expectError(IllegalStateException.class); // the kit compares bytes
       group.cluster.expectError(ResultChangedException.class);
       builds.put("c", next);
       group.cluster.terminate("c");
       group.cluster.start("c");
       group.cluster.elapse(Duration.ofSeconds(2));
+      if (hasSnapshot) {
+        sendOrders(group, Objects.requireNonNull(shops.get("a")));
+      }
       return RaftHealth.of(group.status("c")).ready() ? "" : group.status("c").reason();
     }
+  }
+
+  private static void sendOrders(ThreeMembers group, ReplicatedRef<?> shop) {
+    for (int i = 0; i < 20; i++) { // each size of the state lasts for two entries
+      Order order = new Order("order " + i / 2);
+      group.ask("a", any -> shop.ask(order));
+    }
+    group.cluster.elapse(Duration.ofMillis(300));
   }
 }
