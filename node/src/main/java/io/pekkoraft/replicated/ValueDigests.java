@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The digests by which members compare the replies and the states of one replicated state.
  *
  * <p>A state counts by its difference from the empty state. A field that a later build adds has the
- * same value in both until a new version changes it, so it does not count before then.
+ * same value in both until a new version changes it, so it does not count before then. The name of
+ * its class counts if the empty state has another class, because the cases of a sealed state may
+ * have equal fields.
  */
 final class ValueDigests implements ComparedByValue {
   private final Supplier<Object> state;
@@ -26,7 +28,7 @@ final class ValueDigests implements ComparedByValue {
     this.state = state;
     ValueDigest digest = new ValueDigest(ValueDigest.MAX_PARTS);
     stateClass = state.get().getClass();
-    empty = digest.digest(state.get());
+    empty = digest.digestWithoutName(state.get());
     emptyParts = digest.parts();
   }
 
@@ -51,7 +53,8 @@ final class ValueDigests implements ComparedByValue {
   }
 
   private long ofState(Object value, long mostParts) {
-    long digest = new ValueDigest(mostParts + emptyParts).digest(value);
-    return digest == ValueDigest.UNKNOWN ? digest : digest - empty;
+    long digest = new ValueDigest(mostParts + emptyParts).digestWithoutName(value);
+    long name = value.getClass() == stateClass ? 0 : ValueDigest.ofClassName(value);
+    return digest == ValueDigest.UNKNOWN ? digest : digest - empty + name;
   }
 }

@@ -111,11 +111,23 @@ public final class ValueDigest {
     if (reply instanceof Optional<?> optional && optional.isPresent()) {
       return mix(ofReply(optional.get()) + 1);
     }
-    long content = new ValueDigest(MAX_REPLY_PARTS).digest(reply);
-    // The name counts once, so that a class without fields can get its first one.
-    return ValueClass.of(reply).isOpaque()
-        ? content
-        : content - StoredNames.ofClass(reply).type() + ofText(reply.getClass().getSimpleName());
+    return new ValueDigest(MAX_REPLY_PARTS).digestWithoutName(reply) + ofClassName(reply);
+  }
+
+  /** Returns the digest of the simple name of the value's class, or 0 for a library's class. */
+  public static long ofClassName(Object value) {
+    return ValueClass.of(value).isOpaque() ? 0 : ofText(value.getClass().getSimpleName());
+  }
+
+  /**
+   * Like {@link #digest}, but the name of the value's own class never counts. So a class without
+   * fields can get its first one.
+   */
+  public long digestWithoutName(Object value) {
+    long digest = digest(value);
+    return digest == UNKNOWN || ValueClass.of(value).isOpaque()
+        ? digest
+        : digest - StoredNames.ofClass(value).type();
   }
 
   /** Returns the digest, or {@link #UNKNOWN}. That choice also depends only on the content. */

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,8 @@ final class NextBuildTest {
     record Accepted(@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String note)
         implements Ledger.Json {}
 
+    record Undecided(@Nullable String note) implements Claim {}
+
     private Next() {}
   }
 
@@ -152,6 +155,48 @@ final class NextBuildTest {
   void the_values_in_a_tree_of_jackson_count() {
     assertThat(troubleAfter(document(12), document(12))).isEmpty();
     assertThat(troubleAfter(document(12), document(21))).contains("other results");
+  }
+
+  /** Needs no {@code JsonTypeInfo}, because the serializer stores the class of a whole state. */
+  sealed interface Claim extends Ledger.Json {}
+
+  record Undecided() implements Claim {}
+
+  record Approved(String id) implements Claim {}
+
+  record Rejected(String id) implements Claim {}
+
+  private static Replicated<Claim> claim(Claim empty, Function<String, Claim> decision) {
+    return new Replicated<>(ThreeMembers.GROUP) {
+      @Override
+      protected Claim emptyState() {
+        return empty;
+      }
+
+      @Override
+      protected Handlers<Claim> handlers() {
+        return newHandlers()
+            .onCommand(
+                Order.class, (state, order) -> Update.of(decision.apply(order.id()), Done.done()));
+      }
+    };
+  }
+
+  @Test
+  void another_case_of_a_sealed_state_with_the_same_fields_is_noticed() {
+    assertThat(
+            troubleAfter(
+                claim(new Undecided(), Approved::new), claim(new Undecided(), Rejected::new)))
+        .contains("other results");
+  }
+
+  @Test
+  void the_empty_case_of_a_sealed_state_may_get_its_first_field() {
+    assertThat(
+            troubleAfter(
+                claim(new Undecided(), Approved::new),
+                claim(new Next.Undecided(null), Approved::new)))
+        .isEmpty();
   }
 
   /** Equals any other price of its article. */
