@@ -78,7 +78,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         caches.add(field);
       }
       if (!mayBeCache || isExposed(field) || hasPlainAccessor(type, field)) {
-        fields.add(new Named(field, ValueDigest.ofText(name), getterOf(field)));
+        fields.add(new Named(field, ValueDigest.ofText(inAnyStyle(name)), getterOf(field)));
       }
     }
     // A getter can take long, so it runs only if the other fields are not too large.
@@ -88,6 +88,11 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         ValueDigest.ofText(subtypeName(type).or(() -> defaultName(type)).orElse(own)),
         List.copyOf(fields),
         List.copyOf(caches));
+  }
+
+  /** A naming strategy of Jackson may store {@code ownerName} as {@code owner_name}. */
+  private static String inAnyStyle(String name) {
+    return name.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT);
   }
 
   /**

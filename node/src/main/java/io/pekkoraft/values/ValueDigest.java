@@ -30,9 +30,12 @@ import java.util.UUID;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
+import scala.Enumeration;
 import scala.Option;
 import scala.Product;
+import scala.concurrent.duration.FiniteDuration;
 import scala.math.ScalaNumber;
 
 /**
@@ -277,6 +280,8 @@ public final class ValueDigest {
       return optional.isEmpty() ? 0 : present(digest(optional.get(), path, depth));
     } else if (value instanceof Option<?> option) {
       return option.isEmpty() ? 0 : present(digest(option.get(), path, depth));
+    } else if (value instanceof StatusReply<?> reply) {
+      return reply.isError() ? -1 : present(digest(reply.getValue(), path, depth));
     } else if (value.getClass().isArray()) {
       return ofArray(value, path, depth);
     } else if (ScalaValues.isCollection(value)) {
@@ -287,6 +292,8 @@ public final class ValueDigest {
       return ofText(time.withZoneSameInstant(time.getZone().normalized()).toString());
     } else if (value instanceof Date date) {
       return mix(date.getTime());
+    } else if (value instanceof FiniteDuration duration) {
+      return mix(duration.toNanos());
     } else if (ValueClass.of(value).isOpaque()) {
       return hasStableText(value)
           ? ofText(value.toString())
@@ -402,6 +409,7 @@ public final class ValueDigest {
         || value instanceof Currency
         || value instanceof Locale
         || value instanceof BitSet
+        || value instanceof Enumeration.Value
         || (value instanceof OptionalInt some && some.isPresent())
         || (value instanceof OptionalLong any && any.isPresent())
         || (value instanceof AtomicBoolean flag && flag.get());

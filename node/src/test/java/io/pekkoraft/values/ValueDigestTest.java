@@ -18,8 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.protobufv3.internal.Int64Value;
 import org.apache.pekko.protobufv3.internal.Struct;
 import org.apache.pekko.protobufv3.internal.Value;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import scala.Option;
 import scala.Tuple2;
+import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 
 class ValueDigestTest {
@@ -45,6 +48,10 @@ class ValueDigestTest {
   record Renamed(long to, long from) {}
 
   record Extended(int from, int to, @Nullable Long at, List<String> notes, boolean isLate) {}
+
+  record Owned(String ownerName) {}
+
+  record Stored(String owner_name) {}
 
   record Granted() {}
 
@@ -133,6 +140,13 @@ class ValueDigestTest {
                 LocalDate.of(2027, 3, 1),
                 LocalDate.of(2027, 1, 3),
                 new UUID(1, 2),
+                StatusReply.success(34),
+                StatusReply.success(43),
+                StatusReply.error("no"),
+                FiniteDuration.create(1, TimeUnit.SECONDS),
+                FiniteDuration.create(2, TimeUnit.SECONDS),
+                scala.math.BigDecimal.RoundingMode$.MODULE$.UP(),
+                scala.math.BigDecimal.RoundingMode$.MODULE$.DOWN(),
                 new Name("a"),
                 new Name("b"))
             .map(ValueDigest::of)
@@ -178,6 +192,7 @@ class ValueDigestTest {
         .isEqualTo(digest(new Extended(1, 2, null, List.of(), false)))
         .isNotEqualTo(digest(new Extended(1, 2, null, List.of(), true)));
     assertThat(digest(Size.SMALL)).isEqualTo(digest(Reordered.SMALL));
+    assertThat(digest(new Owned("Ann"))).isEqualTo(digest(new Stored("Ann")));
   }
 
   @Test
