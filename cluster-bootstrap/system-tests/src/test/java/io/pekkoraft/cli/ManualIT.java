@@ -177,6 +177,14 @@ class ManualIT {
           .contains("what has changed:");
       assertThat(manual.type("Leaders change too often", "bin/raft incident"))
           .contains("c gives no record", "no invariant is violated", "picture: incident-");
+      manual.substitute("10.0.0.1:2551", "127.0.0.1:" + manual.port());
+      manual.substitute("--group orders", "--group kv");
+      String effects = "bin/raft effects --member 10.0.0.1:2551";
+      assertThat(manual.type("Effects wait", effects)).contains("no effect waits");
+      RunningProgram giveUp =
+          manual.begin("Effects wait", effects + " --group orders --give-up 9e3779b97f4a7c16-17-0");
+      assertThat(giveUp.awaitEnd()).isNotZero();
+      assertThat(giveUp.output()).contains("no effect with this id");
       assertThat(manual.remainingCommands()).as("untested commands").isEmpty();
     }
   }

@@ -38,7 +38,9 @@ final class SnapshotFileCommands {
   }
 
   boolean isApplicable() throws IOException {
-    return !needed.isEmpty() || SnapshotFileInspection.isApplicable(storage);
+    return !needed.isEmpty()
+        || SnapshotFileInspection.isApplicable(storage)
+        || storage.list().stream().anyMatch(List.of(ResultFile.FILE, StoredVerdict.FILE)::contains);
   }
 
   int run(String command) throws IOException {

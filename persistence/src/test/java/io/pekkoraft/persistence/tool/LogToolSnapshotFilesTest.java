@@ -11,6 +11,8 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.SampleMember;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.snapshot.ResultFile;
+import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.persistence.wal.store.SampleLogs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -209,6 +211,14 @@ class LogToolSnapshotFilesTest {
     assertThat(run("dump", data).out())
         .contains("{\"file\":\"temporary-own-9\",\"size\":5,\"leftOver\":true}")
         .contains("{\"file\":\"letter.txt\",\"size\":5,\"foreign\":true}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {ResultFile.FILE, StoredVerdict.FILE})
+  void a_group_without_a_snapshot_may_have_its_other_files(String name) throws IOException {
+    Path young = Files.createDirectories(directory.resolve("snapshots"));
+    Files.write(young.resolve(name), new byte[0]);
+    assertThat(run("verify", young).code()).isZero();
   }
 
   @Test
