@@ -95,6 +95,21 @@ class RealClusterTest {
     Waiting.await("the expected state of the group").until(condition);
   }
 
+  /** Repeats the request if an election leaves its outcome unknown. */
+  private static void change(RealCluster group, NodeId at, Configuration from, Configuration to) {
+    MembershipOutcome outcome =
+        Waiting.await("a known outcome of the change")
+            .until(
+                () ->
+                    group
+                        .member(at)
+                        .changeMembers(from, to, Duration.ofSeconds(20))
+                        .toCompletableFuture()
+                        .join(),
+                one -> !(one instanceof MembershipOutcome.Unknown));
+    assertThat(outcome).isInstanceOf(MembershipOutcome.Changed.class);
+  }
+
   private static NodeId awaitLeader(RealCluster cluster) {
     await(() -> cluster.leader() != null);
     NodeId leader = cluster.leader();
@@ -111,13 +126,7 @@ class RealClusterTest {
     members.removeIf(member -> !member.id().equals(group.ids().get(1)));
     members.add(group.join(temp));
     members.add(group.join(temp));
-    MembershipOutcome outcome =
-        group
-            .member(group.ids().get(0))
-            .changeMembers(before, new Configuration(members), Duration.ofSeconds(20))
-            .toCompletableFuture()
-            .join();
-    assertThat(outcome).isInstanceOf(MembershipOutcome.Changed.class);
+    change(group, group.ids().get(0), before, new Configuration(members));
     group.stop(group.ids().get(0));
     group.stop(group.ids().get(2));
     List<NodeId> staying = members.stream().map(Member::id).toList();
@@ -139,13 +148,7 @@ class RealClusterTest {
     List<Long> numbers = new ArrayList<>(propose(group, leader, 0, 100, 8));
     Configuration before = group.status(leader).configuration();
     Member standby = group.join(temp);
-    assertThat(
-            group
-                .member(leader)
-                .changeMembers(before, before.withLearner(standby), Duration.ofSeconds(20))
-                .toCompletableFuture()
-                .join())
-        .isInstanceOf(MembershipOutcome.Changed.class);
+    change(group, leader, before, before.withLearner(standby));
     NodeId gone = before.others(leader).get(0);
     group.stop(gone);
     await(() -> group.status(standby.id()).configuration().isStayingVoter(standby.id()));
