@@ -6,6 +6,7 @@ import static io.pekkoraft.values.Remedies.DECLARE_OR_COPY;
 import static io.pekkoraft.values.Remedies.KEEP;
 import static io.pekkoraft.values.Remedies.KEEP_ORDER;
 import static io.pekkoraft.values.Remedies.NATURAL_ORDER;
+import static io.pekkoraft.values.Remedies.NO_FALLBACK;
 import static io.pekkoraft.values.Remedies.NO_SCALA_ENUM;
 import static io.pekkoraft.values.Remedies.ONCE;
 import static io.pekkoraft.values.Remedies.ONE_PLACE;
@@ -139,7 +140,7 @@ final class CopyComparison {
     if (place.level() > LargeStack.MAX_LEVELS) {
       differs(place, "is nested too deeply", "Use at most " + LargeStack.MAX_LEVELS + " levels");
     } else if (value == null) {
-      differs(place, "is null, and comes back with a value", "Give it that value");
+      differs(place, "is null, and comes back with a value", NO_FALLBACK);
     } else if (copy == null) {
       differs(place, "is lost", KEEP);
     } else if (value instanceof Optional<?> one && copy instanceof Optional<?> other) {
@@ -301,18 +302,32 @@ final class CopyComparison {
       if (!Modifier.isTransient(field.getModifiers()) || (hasOwnEquals && !isEqual)) {
         Object mine = ValueClass.read(field, value);
         Object copied = ValueClass.read(field, copy);
-        if (!isEqual || !mayBeCache(field, mine, copied)) {
+        if (!isEqual
+            || !mayBeCache(field, mine, copied)
+            || gainsValue(value, field, mine, copied)) {
           compare(mine, copied, place.at(field.getName(), isEqual, isRecord));
         } else if (changes != null
             && doubtful.size() < MAX_DIFFERENCES
             && !Objects.deepEquals(mine, copied)
-            && StoredNames.ofClass(value).fields().stream()
-                .anyMatch(named -> named.field().equals(field))) {
+            && StoredNames.ofClass(value).isCompared(field)) {
           doubtful.add(
               place.at(field.getName()).path() + " comes back with another value. " + AS_STORED);
         }
       }
     }
+  }
+
+  /**
+   * Returns whether a null in a state comes back as what its getter returns instead. The copy is
+   * equal now, but it would not follow later changes of that fallback, or pass a test for null.
+   */
+  private boolean gainsValue(
+      Object owner, Field field, @Nullable Object mine, @Nullable Object copied) {
+    return changes != null
+        && mine == null
+        && copied != null
+        && !AccessorTrial.isEmptyCollection(copied)
+        && StoredNames.ofClass(owner).isCompared(field);
   }
 
   /**

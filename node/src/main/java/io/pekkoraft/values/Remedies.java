@@ -18,6 +18,9 @@ final class Remedies {
       "Use keys or elements whose natural order is the one that you need";
   static final String AS_STORED =
       "Give it the value that its serializer stores, or make it transient if it is a cache";
+  static final String NO_FALLBACK =
+      "Give it that value. If its getter returns a fallback, you can also rename the getter so that"
+          + " Jackson does not call it";
   static final String ONCE =
       "Make the serializer write it once. With Jackson, mark its other getters with @JsonIgnore";
   static final String ONE_PLACE =

@@ -1,7 +1,5 @@
 package io.pekkoraft.values;
 
-import com.esotericsoftware.kryo.kryo5.objenesis.ObjenesisStd;
-import io.pekkoraft.callback.UserCode;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -24,15 +22,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the digest of the name that tells this class from its siblings, or 0. Only a subtype
  *     whose name Jackson stores and a class without fields have such a name
- * @param fields the stored fields that members compare
+ * @param fields the stored fields that members compare, and those that a getter computes
  * @param possibleCaches the stored fields that may be computed on demand. Those that the class
  *     exposes as data are in {@code fields} too
  */
 record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   /**
-   * @param getter the method that may fill the field at its first call, or null
+   * @param isLazy whether the field's getter computes it on demand, so that members ignore it
+   * @param ifNull the default that the getter returns for null. Jackson stores that default, so a
+   *     member that has read a snapshot of an earlier release has it in the field
    */
-  record Named(Field field, long name, @Nullable Method getter) {}
+  record Named(Field field, long name, boolean isLazy, @Nullable Object ifNull) {}
 
   private static final String JACKSON = "com.fasterxml.jackson.annotation.";
 
@@ -78,16 +78,32 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         caches.add(field);
       }
       if (!mayBeCache || isExposed(field) || hasPlainAccessor(type, field)) {
-        fields.add(new Named(field, ValueDigest.ofText(inAnyStyle(name)), getterOf(field)));
+        fields.add(named(type, field, ValueDigest.ofText(inAnyStyle(name))));
       }
     }
-    // A getter can take long, so it runs only if the other fields are not too large.
-    fields.sort(Comparator.comparing(named -> named.getter() != null));
     String own = fields.isEmpty() && !type.isSynthetic() ? type.getSimpleName() : "";
     return new StoredNames(
         ValueDigest.ofText(subtypeName(type).or(() -> defaultName(type)).orElse(own)),
         List.copyOf(fields),
         List.copyOf(caches));
+  }
+
+  private static Named named(Class<?> type, Field field, long name) {
+    Method getter = getterOf(field);
+    if (getter == null) {
+      return new Named(field, name, false, null);
+    }
+    AccessorTrial trial = AccessorTrial.of(type, getter);
+    return new Named(
+        field,
+        name,
+        trial.showsCache(type, field, getter),
+        field.getType().isInstance(trial.returned()) ? trial.returned() : null);
+  }
+
+  /** Returns whether members compare the field. */
+  boolean isCompared(Field field) {
+    return fields.stream().anyMatch(named -> named.field().equals(field) && !named.isLazy());
   }
 
   /** A naming strategy of Jackson may store {@code ownerName} as {@code owner_name}. */
@@ -102,7 +118,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   private static boolean mayBeCache(Field field) {
     return !is(Modifier.FINAL, field)
         && (!field.getType().isPrimitive()
-            || field.getName().toLowerCase(Locale.ROOT).contains("hash")
+            || field.getName().matches(".*[hH]ash.*")
             || Stream.of(field.getDeclaringClass().getDeclaredFields())
                 .anyMatch(other -> other.getName().startsWith("bitmap$"))); // Scala's lazy values
   }
@@ -124,29 +140,21 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         || !(is(Modifier.PRIVATE, field) || methods.contains(name));
   }
 
-  /**
-   * Returns whether the method with the field's name computes nothing. It is tried on a blank
-   * instance, where a method that fills a cache either sets a field or throws.
-   */
+  /** Returns whether the method with the field's name computes nothing. */
   private static boolean hasPlainAccessor(Class<?> type, Field field) {
-    if (field.getType().isPrimitive()) {
-      return false;
-    }
-    try {
-      Method accessor = field.getDeclaringClass().getDeclaredMethod(field.getName());
-      Object blank = new ObjenesisStd(false).newInstance(type);
-      SavedVariables before = new SavedVariables(blank);
-      accessor.setAccessible(true);
-      accessor.invoke(blank);
-      return before.areUnchanged();
-    } catch (ReflectiveOperationException noneOrFailed) {
-      UserCode.rethrowIfFatal(Objects.requireNonNullElse(noneOrFailed.getCause(), noneOrFailed));
-      return false;
-    }
+    return !field.getType().isPrimitive()
+        && Stream.of(field.getDeclaringClass().getDeclaredMethods())
+            .filter(one -> one.getParameterCount() == 0 && one.getName().equals(field.getName()))
+            .filter(Method::trySetAccessible)
+            .map(accessor -> AccessorTrial.of(type, accessor))
+            .anyMatch(trial -> !trial.hasFailed() && !trial.hasSetFields());
   }
 
   private static boolean isIgnored(Class<?> type, Field field, String name) {
-    return places(field).anyMatch(at -> Boolean.TRUE.equals(valueOf(at, "JsonIgnore")))
+    // Jackson stores a field that is marked as a property, even if it ignores the getter.
+    Stream<AnnotatedElement> deciding =
+        valueOf(field, "JsonProperty") == null ? places(field) : Stream.of(field);
+    return deciding.anyMatch(at -> Boolean.TRUE.equals(valueOf(at, "JsonIgnore")))
         || withSupertypes(type)
             .anyMatch(
                 at ->

@@ -1,11 +1,8 @@
 package io.pekkoraft.values;
 
-import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.ChainHash;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -20,7 +17,6 @@ import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -113,6 +109,10 @@ public final class ValueDigest {
   public static long ofReply(Object reply) {
     if (reply instanceof Optional<?> optional && optional.isPresent()) {
       return mix(ofReply(optional.get()) + 1);
+    } else if (reply instanceof StatusReply<?> status
+        && status.isSuccess()
+        && status.getValue() != null) {
+      return mix(ofReply(status.getValue()) + 2);
     }
     return new ValueDigest(MAX_REPLY_PARTS).digestWithoutName(reply) + ofClassName(reply);
   }
@@ -183,24 +183,12 @@ public final class ValueDigest {
     }
     Path path = new Path(value, outer);
     long sum = names.type();
-    SavedVariables saved = null;
-    try {
-      for (StoredNames.Named field : names.fields()) {
-        Method getter = isOfSameObject || hasGivenUp() ? null : field.getter();
+    for (StoredNames.Named field : names.fields()) {
+      if (isOfSameObject ? !names.possibleCaches().contains(field.field()) : !field.isLazy()) {
         Object held = ValueClass.read(field.field(), value);
-        if (getter != null && held == null) {
-          // A serializer calls the getters at other moments on each member, which must make no
-          // difference. A getter may set further fields, such as a flag, so all are put back.
-          saved = saved == null ? new SavedVariables(value) : saved;
-          held = readThrough(getter, field.field(), value);
-        }
-        boolean isDetail = isOfSameObject && names.possibleCaches().contains(field.field());
-        long content = isDetail ? 0 : ofField(held, field.field(), path, depth);
+        Object counted = held == null && !isOfSameObject ? field.ifNull() : held;
+        long content = ofField(counted, field.field(), path, depth);
         sum += content == 0 ? 0 : mix(field.name() + content);
-      }
-    } finally {
-      if (saved != null) {
-        saved.restore();
       }
     }
     // A new field with a default fills an empty state, which must not change the state's size.
@@ -249,23 +237,6 @@ public final class ValueDigest {
             && value instanceof Collection<?> elements
         ? ofElements(elements, false, path, depth + 1)
         : digest(value, path, depth);
-  }
-
-  /**
-   * Returns what the getter puts into an empty field, or else the default that it returns. Jackson
-   * stores that default, so a member that has read a snapshot has it in the field.
-   */
-  private static @Nullable Object readThrough(Method getter, Field field, Object owner) {
-    Object returned = null;
-    try {
-      returned = getter.invoke(owner);
-    } catch (InvocationTargetException e) {
-      UserCode.rethrowIfFatal(Objects.requireNonNullElse(e.getCause(), e));
-    } catch (IllegalAccessException impossible) {
-      throw new IllegalStateException(impossible);
-    }
-    Object held = ValueClass.read(field, owner);
-    return held == null && field.getType().isInstance(returned) ? returned : held;
   }
 
   @SuppressWarnings("JavaUtilDate") // the application has chosen that class

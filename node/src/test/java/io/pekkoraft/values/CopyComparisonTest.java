@@ -82,9 +82,10 @@ class CopyComparisonTest {
     Seat seat = new Seat(0, 7, null);
 
     assertThat(found(seat, new Seat(0, 0, null))).isEmpty();
-    assertThat(found(seat, new Seat(0, 0, ""))).isEmpty();
+    assertThat(found(seat, new Seat(0, 0, ""))).startsWith("Box.item.owner is null");
     assertThat(found(seat, new Seat(10, 0, null))).startsWith("Box.item.price comes back");
-    assertThat(found(seat, new Seat(0, 0, "Ann"))).startsWith("Box.item.owner comes back");
+    assertThat(found(seat, new Seat(0, 0, "Ann"))).startsWith("Box.item.owner is null");
+    assertThat(found(new Seat(0, 0, "Ann"), seat)).startsWith("Box.item.owner comes back");
   }
 
   @Test

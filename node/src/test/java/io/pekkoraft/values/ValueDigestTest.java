@@ -6,9 +6,11 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZonedDateTime;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.protobufv3.internal.Int64Value;
@@ -156,7 +157,7 @@ class ValueDigestTest {
   }
 
   @Test
-  void replies_differ_by_their_class_also_inside_an_optional() {
+  void replies_differ_by_their_class_also_inside_an_optional_or_a_status() {
     assertThat(
             List.of(
                 new Granted(),
@@ -166,7 +167,9 @@ class ValueDigestTest {
                 Optional.of(new Granted()),
                 Optional.of(new Denied()),
                 Optional.of(new Move(1, 2)),
-                Optional.of(new Renamed(2, 1))))
+                Optional.of(new Renamed(2, 1)),
+                StatusReply.success(new Move(1, 2)),
+                StatusReply.success(new Renamed(2, 1))))
         .map(ValueDigest::ofReply)
         .doesNotHaveDuplicates();
   }
@@ -208,6 +211,7 @@ class ValueDigestTest {
   /** Equals any other seat with its number. */
   static final class Seat {
     final int number = 1;
+    boolean hasHold;
     @Nullable String note;
     private @Nullable String owner;
     private @Nullable String payer;
@@ -237,14 +241,15 @@ class ValueDigestTest {
 
   @Test
   void the_variables_of_an_entity_count_although_its_equals_ignores_them() {
-    List<Seat> seats = Stream.generate(Seat::new).limit(4).toList();
+    List<Seat> seats = Stream.generate(Seat::new).limit(5).toList();
     seats.get(1).note = "Ann";
     seats.get(2).owner = "Ann";
     seats.get(3).setPayer("Ann");
+    seats.get(4).hasHold = true;
 
     assertThat(seats).map(ValueDigest::of).doesNotHaveDuplicates();
-    assertThat(seats).map(Seat::getOwner).containsExactly(null, null, "Ann", null);
-    assertThat(seats).map(Seat::payer).containsExactly(null, null, null, "Ann");
+    assertThat(seats).map(Seat::getOwner).containsExactly(null, null, "Ann", null, null);
+    assertThat(seats).map(Seat::payer).containsExactly(null, null, null, "Ann", null);
   }
 
   /** Has neither a {@code get} nor a {@code set} method. */
@@ -325,11 +330,9 @@ class ValueDigestTest {
   static final class Cart {
     final List<Integer> prices = new ArrayList<>(List.of(1, 2, 3));
     private @Nullable Integer cachedTotal;
-    final transient AtomicInteger additions = new AtomicInteger();
 
     public int getTotal() {
       if (cachedTotal == null) {
-        additions.incrementAndGet();
         cachedTotal = prices.stream().mapToInt(price -> price).sum();
       }
       return cachedTotal;
@@ -395,12 +398,70 @@ class ValueDigestTest {
     assertThat(digest(List.of(bids, invoice))).isEqualTo(unused);
   }
 
-  @Test
-  void a_lazy_field_of_a_value_that_is_too_large_is_not_computed() {
-    Cart cart = new Cart();
+  static final class Desk {
+    final Deque<String> waiting = new ArrayDeque<>(List.of("Ann", "Bob"));
+    private @Nullable String current;
+    private @Nullable List<String> sorted;
 
-    assertThat(new ValueDigest(2).digest(cart)).isEqualTo(ValueDigest.UNKNOWN);
-    assertThat(cart.additions).hasValue(0);
+    @Nullable String getCurrent() {
+      if (current == null) {
+        current = waiting.poll();
+      }
+      return current;
+    }
+
+    List<String> getSorted() {
+      if (sorted == null) {
+        sorted = waiting.stream().sorted().toList();
+      }
+      return sorted;
+    }
+  }
+
+  @Test
+  void a_digest_calls_no_getter_of_the_value() {
+    Desk desk = new Desk();
+    long unused = digest(desk);
+
+    assertThat(desk.getSorted()).containsExactly("Ann", "Bob");
+    assertThat(digest(desk)).isEqualTo(unused);
+    assertThat(desk.getCurrent()).isEqualTo("Ann");
+  }
+
+  static final class Basket {
+    private List<String> items = new ArrayList<>();
+    private @Nullable List<String> notes;
+    private @Nullable String currency;
+
+    List<String> getItems() {
+      return List.copyOf(items);
+    }
+
+    List<String> getNotes() {
+      if (notes == null) {
+        notes = new ArrayList<>();
+      }
+      return notes;
+    }
+
+    String getCurrency() {
+      return currency == null ? "EUR" : currency;
+    }
+  }
+
+  @Test
+  void a_field_counts_if_its_getter_copies_it_creates_it_empty_or_has_a_default() {
+    List<Basket> baskets = Stream.generate(Basket::new).limit(4).toList();
+    baskets.get(1).items = List.of("tea");
+    baskets.get(2).getNotes().add("tea");
+    baskets.get(3).currency = "GBP";
+    Basket stored = new Basket();
+    stored.items = stored.getItems();
+    stored.notes = stored.getNotes();
+    stored.currency = stored.getCurrency();
+
+    assertThat(baskets).map(ValueDigest::of).doesNotHaveDuplicates();
+    assertThat(digest(stored)).isEqualTo(digest(new Basket()));
   }
 
   @Test

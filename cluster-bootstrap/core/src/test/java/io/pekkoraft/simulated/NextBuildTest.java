@@ -3,6 +3,7 @@ package io.pekkoraft.simulated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -213,7 +215,7 @@ final class NextBuildTest {
       return currency == null ? "EUR" : currency;
     }
 
-    public void setCurrency(String currency) {
+    public void setCurrency(@Nullable String currency) {
       this.currency = currency;
     }
 
@@ -231,25 +233,48 @@ final class NextBuildTest {
   static final class Prices implements Ledger.Json {
     final Map<String, Price> all = new HashMap<>();
 
-    Done add(String id) {
-      all.put(id, new Price(id));
+    Done add(String id, @Nullable String currency) {
+      Price price = new Price(id);
+      price.setCurrency(currency);
+      all.put(id, price);
       return Done.done();
     }
   }
 
   @Test
-  void a_snapshot_may_store_the_default_that_a_getter_returns() {
-    Build<Prices> build = new Build<>(Prices::new, Prices::add);
-
-    assertThat(troubleAfter(build, build, true)).isEmpty();
+  void a_field_may_be_given_the_default_that_its_getter_returns() {
+    assertThat(
+            troubleAfter(
+                new Build<>(Prices::new, (prices, id) -> prices.add(id, null)),
+                new Build<>(Prices::new, (prices, id) -> prices.add(id, "EUR"))))
+        .isEmpty();
   }
 
-  private static String troubleAfter(Replicated<?> first, Replicated<?> next) {
-    return troubleAfter(first, next, false);
+  static final class Booking implements Ledger.Json {
+    @JsonProperty private @Nullable String owner;
+
+    @JsonIgnore
+    Optional<String> getOwner() {
+      return Optional.ofNullable(owner);
+    }
+
+    Done giveTo(String buyer) {
+      owner = buyer;
+      return Done.done();
+    }
+  }
+
+  @Test
+  void a_field_that_jackson_stores_counts_although_it_ignores_the_getter() {
+    assertThat(
+            troubleAfter(
+                new Build<>(Booking::new, (booking, id) -> booking.giveTo("Ann")),
+                new Build<>(Booking::new, (booking, id) -> booking.giveTo("Bob"))))
+        .contains("other results");
   }
 
   /** Returns why the member with the next build is not ready, or an empty string. */
-  private static String troubleAfter(Replicated<?> first, Replicated<?> next, boolean hasSnapshot) {
+  private static String troubleAfter(Replicated<?> first, Replicated<?> next) {
     Map<String, Replicated<?>> builds = new HashMap<>();
     Map<String, ReplicatedRef<?>> shops = new HashMap<>();
     ApplicationTestKit kit =
@@ -263,18 +288,12 @@ final class NextBuildTest {
             .toleratingLossyStates(); // as in production, which does not write each state
     try (ThreeMembers group = new ThreeMembers(kit)) {
       sendOrders(group, Objects.requireNonNull(shops.get("a")));
-      if (hasSnapshot) {
-        group.ask("c", member -> member.snapshot(ThreeMembers.TIMEOUT));
-      }
       group.cluster.expectError(IllegalStateException.class); // the kit compares bytes
       group.cluster.expectError(ResultChangedException.class);
       builds.put("c", next);
       group.cluster.terminate("c");
       group.cluster.start("c");
       group.cluster.elapse(Duration.ofSeconds(2));
-      if (hasSnapshot) {
-        sendOrders(group, Objects.requireNonNull(shops.get("a")));
-      }
       return RaftHealth.of(group.status("c")).ready() ? "" : group.status("c").reason();
     }
   }
