@@ -4,10 +4,12 @@ import com.esotericsoftware.kryo.kryo5.objenesis.ObjenesisStd;
 import io.pekkoraft.callback.UserCode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +38,20 @@ record AccessorTrial(boolean hasFailed, boolean hasSetFields, @Nullable Object r
     if (hasSetFields) {
       return !isEmptyCollection(returned);
     }
-    AccessorTrial second = on(withFlagsAndCollections(type, field), getter);
-    // A getter that fails both times may only have tried to copy the null in its own field.
-    return second.hasSetFields() || (hasFailed ? !isCopiedByGetters(field) : second.hasFailed());
-  }
-
-  private static boolean isCopiedByGetters(Field field) {
-    return Stream.of(Collection.class, Map.class, Date.class)
-            .anyMatch(mutable -> mutable.isAssignableFrom(field.getType()))
-        || field.getType().isArray();
+    // A failure proves nothing, because a getter may also check, copy or convert its field. So it
+    // gets something to compute with. The numbers come last, because they may fill another cache.
+    List<Object> collections =
+        List.of(
+            new ArrayList<>(),
+            new ArrayDeque<>(),
+            new LinkedHashSet<>(),
+            new TreeSet<>(),
+            new LinkedHashMap<>(),
+            new TreeMap<>());
+    List<Object> scalars = List.of("1", 1, 1L, BigDecimal.ONE, Instant.EPOCH, LocalDate.EPOCH);
+    Object instance = new ObjenesisStd(false).newInstance(type);
+    return on(fill(instance, field, collections), getter).hasSetFields()
+        || on(fill(instance, field, scalars), getter).hasSetFields();
   }
 
   static boolean isEmptyCollection(@Nullable Object value) {
@@ -70,32 +76,21 @@ record AccessorTrial(boolean hasFailed, boolean hasSetFields, @Nullable Object r
     return values;
   }
 
-  /** Returns a blank instance with true flags, such as {@code isStale}, and empty collections. */
-  private static Object withFlagsAndCollections(Class<?> type, Field leftNull) {
-    Object instance = new ObjenesisStd(false).newInstance(type);
+  /** Gives each other field the first sample that fits, and sets flags such as {@code isStale}. */
+  private static Object fill(Object instance, Field leftNull, List<Object> samples) {
     for (Field field : ValueClass.of(instance).fields()) {
-      Object value = field.getType() == boolean.class ? true : emptyCollection(field.getType());
+      Object sample =
+          field.getType() == boolean.class
+              ? Boolean.TRUE
+              : samples.stream().filter(field.getType()::isInstance).findFirst().orElse(null);
       try {
-        if (value != null && !field.equals(leftNull)) {
-          field.set(instance, value);
+        if (sample != null && !field.equals(leftNull)) {
+          field.set(instance, sample);
         }
       } catch (IllegalAccessException impossible) {
         throw new IllegalStateException(impossible);
       }
     }
     return instance;
-  }
-
-  private static @Nullable Object emptyCollection(Class<?> type) {
-    return Stream.<Object>of(
-            new ArrayList<>(),
-            new ArrayDeque<>(),
-            new LinkedHashSet<>(),
-            new TreeSet<>(),
-            new LinkedHashMap<>(),
-            new TreeMap<>())
-        .filter(type::isInstance)
-        .findFirst()
-        .orElse(null);
   }
 }

@@ -309,7 +309,7 @@ final class CopyComparison {
         } else if (changes != null
             && doubtful.size() < MAX_DIFFERENCES
             && !Objects.deepEquals(mine, copied)
-            && StoredNames.ofClass(value).isCompared(field)) {
+            && StoredNames.ofClass(value).compared(field).isPresent()) {
           doubtful.add(
               place.at(field.getName()).path() + " comes back with another value. " + AS_STORED);
         }
@@ -318,16 +318,21 @@ final class CopyComparison {
   }
 
   /**
-   * Returns whether a null in a state comes back as what its getter returns instead. The copy is
-   * equal now, but it would not follow later changes of that fallback, or pass a test for null.
+   * Returns whether a null comes back as what its getter returns instead. The copy is equal now,
+   * but it would not follow later changes of that fallback. A constant default does no harm in a
+   * message. In a state it does, because members with and without a snapshot would differ in a test
+   * for null.
    */
   private boolean gainsValue(
       Object owner, Field field, @Nullable Object mine, @Nullable Object copied) {
-    return changes != null
-        && mine == null
-        && copied != null
-        && !AccessorTrial.isEmptyCollection(copied)
-        && StoredNames.ofClass(owner).isCompared(field);
+    if (mine != null || copied == null) {
+      return false;
+    }
+    boolean mayBeDefault = changes == null || AccessorTrial.isEmptyCollection(copied);
+    return StoredNames.ofClass(owner)
+        .compared(field)
+        .filter(named -> !(mayBeDefault && Objects.deepEquals(copied, named.ifNull())))
+        .isPresent();
   }
 
   /**

@@ -101,9 +101,9 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         field.getType().isInstance(trial.returned()) ? trial.returned() : null);
   }
 
-  /** Returns whether members compare the field. */
-  boolean isCompared(Field field) {
-    return fields.stream().anyMatch(named -> named.field().equals(field) && !named.isLazy());
+  /** Returns the field if members compare it. */
+  Optional<Named> compared(Field field) {
+    return fields.stream().filter(one -> one.field().equals(field) && !one.isLazy()).findFirst();
   }
 
   /** A naming strategy of Jackson may store {@code ownerName} as {@code owner_name}. */

@@ -3,6 +3,7 @@ package io.pekkoraft.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -86,6 +87,58 @@ class CopyComparisonTest {
     assertThat(found(seat, new Seat(10, 0, null))).startsWith("Box.item.price comes back");
     assertThat(found(seat, new Seat(0, 0, "Ann"))).startsWith("Box.item.owner is null");
     assertThat(found(new Seat(0, 0, "Ann"), seat)).startsWith("Box.item.owner comes back");
+  }
+
+  /** Equals any other order, and each of its getters has a fallback. */
+  static final class Order {
+    LocalDate issued = LocalDate.EPOCH;
+    List<String> buyers = List.of();
+    @Nullable LocalDate due;
+    @Nullable String currency;
+    @Nullable List<String> payers;
+    @Nullable List<String> notes;
+
+    LocalDate getDue() {
+      return due == null ? issued.plusDays(30) : due;
+    }
+
+    String getCurrency() {
+      return currency == null ? "EUR" : currency;
+    }
+
+    List<String> getPayers() {
+      return payers == null ? buyers : payers;
+    }
+
+    List<String> getNotes() {
+      return notes == null ? List.of() : notes;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Order;
+    }
+
+    @Override
+    public int hashCode() {
+      return 1;
+    }
+  }
+
+  @Test
+  void a_null_may_come_back_only_as_a_constant_default_and_in_a_state_only_as_an_empty_one() {
+    Order stored = new Order();
+    stored.due = stored.getDue();
+    stored.currency = stored.getCurrency();
+    stored.payers = stored.getPayers();
+    stored.notes = stored.getNotes();
+
+    assertThat(CopyComparison.differences(new Order(), stored, null))
+        .map(difference -> difference.substring(0, difference.indexOf(',')))
+        .containsExactly("Order.due is null", "Order.payers is null");
+    assertThat(found(new Order(), stored))
+        .contains("due is null", "currency is null", "payers is null")
+        .doesNotContain("notes");
   }
 
   @Test

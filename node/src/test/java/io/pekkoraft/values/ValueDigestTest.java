@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -367,8 +368,8 @@ class ValueDigestTest {
 
     private void compute() {
       if (highest == null) {
-        lowest = Collections.min(all);
-        highest = Collections.max(all);
+        lowest = all.stream().min(Integer::compare).orElse(0);
+        highest = all.stream().max(Integer::compare).orElse(0);
       }
     }
   }
@@ -426,6 +427,33 @@ class ValueDigestTest {
     assertThat(desk.getSorted()).containsExactly("Ann", "Bob");
     assertThat(digest(desk)).isEqualTo(unused);
     assertThat(desk.getCurrent()).isEqualTo("Ann");
+  }
+
+  static final class Line {
+    BigDecimal price = BigDecimal.TEN;
+    private @Nullable BigDecimal total;
+    private @Nullable Size size;
+
+    BigDecimal getTotal() {
+      if (total == null) {
+        total = price.add(price);
+      }
+      return total;
+    }
+
+    String getSize() {
+      return Objects.requireNonNull(size).name();
+    }
+  }
+
+  @Test
+  void a_getter_that_fails_on_a_blank_instance_does_not_make_its_field_a_cache() {
+    Line small = new Line();
+    small.size = Size.SMALL;
+    long unused = digest(small);
+
+    assertThat(small.getTotal() + " " + small.getSize()).isEqualTo("20 SMALL");
+    assertThat(digest(small)).isEqualTo(unused).isNotEqualTo(digest(new Line()));
   }
 
   static final class Basket {
