@@ -81,7 +81,7 @@ record AccessorTrial(boolean hasFailed, boolean hasSetFields, @Nullable Object r
     for (Field field : ValueClass.of(instance).fields()) {
       Object sample =
           field.getType() == boolean.class
-              ? Boolean.TRUE
+              ? true
               : samples.stream().filter(field.getType()::isInstance).findFirst().orElse(null);
       try {
         if (sample != null && !field.equals(leftNull)) {
