@@ -3,8 +3,8 @@
 # Other machines can reach a container, so it needs PEKKO_RAFT_SECRET, and "raft init" after its first start.
 # Other base images: --build-arg BUILD=..., with a JDK and Maven, and --build-arg RUNTIME=..., with a JRE and bash.
 # There is no HEALTHCHECK: whoever runs it asks /alive and /ready, at the port that it has chosen.
-ARG BUILD=maven:3.9-eclipse-temurin-17
-ARG RUNTIME=eclipse-temurin:17-jre
+ARG BUILD=maven:3.10-eclipse-temurin-25
+ARG RUNTIME=eclipse-temurin:25-jre
 
 FROM ${BUILD} AS build
 WORKDIR /build

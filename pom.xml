@@ -48,7 +48,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -64,44 +64,42 @@
     <!-- What Pekko itself uses; named here because its parts ask for older ones too. -->
     <scala.version>2.13.18</scala.version>
     <typesafe.config.version>1.4.10</typesafe.config.version>
-    <netty.version>4.1.141.Final</netty.version>
-    <jackson.version>2.21.9</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
-    <kryo.version>5.6.2</kryo.version>
+    <kryo.version>5.7.1</kryo.version>
     <pekko.management.version>1.1.1</pekko.management.version>
-    <micrometer.version>1.17.3</micrometer.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <junit.version>5.13.4</junit.version>
+    <logback.version>1.6.10</logback.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <archunit.version>1.4.2</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
 
-    <!-- 2.42.0 is the newest ErrorProne that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <!-- 1.28.0 is the newest google-java-format that runs on JDK 17. -->
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <pekko.persistence.jdbc.version>1.1.1</pekko.persistence.jdbc.version>
     <pekko.projection.version>1.0.0</pekko.projection.version>
-    <hikari.version>5.1.0</hikari.version>
-    <h2.version>2.4.240</h2.version>
+    <hikari.version>7.1.0</hikari.version>
+    <h2.version>2.6.260</h2.version>
     <!-- Must equal the version that Micrometer depends on. -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
+    <jgroups-raft.version>1.1.6.Final</jgroups-raft.version>
     <postgresql.version>42.7.15</postgresql.version>
     <jmh.version>1.37</jmh.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
 
     <!-- With -am, modules that do not have the class named by -Dtest are built and pass. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-    <surefire.version>3.5.4</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
     <skipTests>false</skipTests>
-    <maven.compiler.version>3.14.1</maven.compiler.version>
-    <maven.resources.version>3.3.1</maven.resources.version>
+    <maven.compiler.version>3.16.0</maven.compiler.version>
+    <maven.resources.version>3.5.0</maven.resources.version>
     <!-- One home for JUnit's settings: names that read as sentences, and no test hangs the build. -->
     <junit.parameters>
       junit.jupiter.displayname.generator.default = org.junit.jupiter.api.DisplayNameGenerator$ReplaceUnderscores
@@ -116,15 +114,24 @@
       Switched off:
       UnnecessaryParentheses: they may help the reader.
       MissingSummary: a short sentence needs no fragment before it.
+      UnnamedVariable, IfChainToSwitch, RefactorSwitch, InlineFormatString: either form is clear.
+      ExposedPrivateType: a nested class or a test method may use a private class of its own file.
+      MixedMutabilityReturnType: a method returns List.of() when it has nothing, and so allocates nothing.
     -->
     <errorprone.options>
       -Xep:TimeUnitMismatch:WARN
       -Xep:WildcardImport:WARN
       -Xep:UnnecessaryParentheses:OFF
       -Xep:MissingSummary:OFF
+      -Xep:UnnamedVariable:OFF
+      -Xep:IfChainToSwitch:OFF
+      -Xep:RefactorSwitch:OFF
+      -Xep:InlineFormatString:OFF
+      -Xep:ExposedPrivateType:OFF
+      -Xep:MixedMutabilityReturnType:OFF
       -Xep:NullAway:ERROR
       -XepOpt:NullAway:AnnotatedPackages=io.pekkoraft
-      -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}
+      -XepOpt:NullAway:JSpecifyMode=true
       -XepDisableWarningsInGeneratedCode
       -XepExcludedPaths:.*/target/generated-.*
     </errorprone.options>
@@ -153,14 +160,13 @@
     </test.patience>
     <!-- How long an actor system that ends waits for others that may be gone. -->
     <test.farewell>-Dpekko.remote.artery.advanced.shutdown-flush-timeout=100ms</test.farewell>
-    <test.options>${test.heap} ${test.patience} ${test.farewell} -Dfile.encoding=UTF-8 ${test.jdk.options}</test.options>
+    <!-- Pekko and Kryo use sun.misc.Unsafe, and RocksDB is native code. The JDK would warn of both in every run. -->
+    <test.access>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.access>
+    <test.options>${test.heap} ${test.patience} ${test.farewell} ${test.access}</test.options>
     <!-- A module that builds example projects sets this to pre-integration-test. -->
     <it.bom.phase>none</it.bom.phase>
     <!-- A module whose test helpers other modules use sets this to package. -->
     <test.jar.phase>none</test.jar.phase>
-    <!-- Set by the profile for newer JDKs. -->
-    <test.jdk.options/>
-    <nullaway.jspecify>false</nullaway.jspecify>
     <!-- This one is published with its versions, to be imported; the modules with their dependencies alone. -->
     <flatten.mode>bom</flatten.mode>
   </properties>
@@ -425,7 +431,7 @@
           <!-- Examples and other applications' projects, built with nothing but what is published. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-invoker-plugin</artifactId>
-          <version>3.10.1</version>
+          <version>3.11.0</version>
           <configuration>
             <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
             <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
@@ -438,7 +444,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -460,7 +466,7 @@
           <!-- The example projects need these POMs, which the invoker plugin does not install. See it.bom.phase. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <executions>
             <execution>
               <id>bom-for-projects</id>
@@ -491,27 +497,27 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.8.1</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -520,7 +526,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -530,10 +536,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions/>
                 <banDuplicatePomDependencyVersions/>
@@ -575,7 +581,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.0.0</version>
+        <version>3.12.0</version>
         <configuration>
           <lineEndings>UNIX</lineEndings>
           <java>
@@ -623,7 +629,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>
@@ -699,7 +705,7 @@
             <!-- POMs without the build, and without what only the build needs. -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.3</version>
+            <version>1.10.2</version>
             <configuration>
               <flattenMode>${flatten.mode}</flattenMode>
               <pomElements>
@@ -847,7 +853,7 @@
             <!-- What users have been offered stays: see CONTRIBUTING.md, "What users rely on". -->
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
+            <version>1.1.0</version>
             <configuration>
               <newVersion>
                 <file>
@@ -1020,26 +1026,6 @@
       </modules>
       <properties>
         <it.excludedGroups/>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only a javac of 22 or later tells NullAway the type annotations of class files; JDK 17 gets the plain mode. -->
-      <id>nullness-of-generics</id>
-      <activation>
-        <jdk>[22,)</jdk>
-      </activation>
-      <properties>
-        <nullaway.jspecify>true</nullaway.jspecify>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Pekko and Kryo use sun.misc.Unsafe, of which these JDKs warn in every test run. -->
-      <id>quiet-unsafe</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <test.jdk.options>--sun-misc-unsafe-memory-access=allow</test.jdk.options>
       </properties>
     </profile>
     <profile>

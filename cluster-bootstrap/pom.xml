@@ -209,7 +209,7 @@
         <!-- The server is the jars of target/lib. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>runnable-node</id>
@@ -316,7 +316,7 @@
             <!-- Lists the libraries in lib/ with their licenses, because many of their jars do not name one. -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.7.0</version>
+            <version>2.11.1</version>
             <executions>
               <execution>
                 <id>third-party</id>
@@ -337,7 +337,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>
-            <version>3.7.1</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>archive</id>

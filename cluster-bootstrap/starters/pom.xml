@@ -57,12 +57,12 @@
     <repository.url/>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <pekko.version>1.7.0</pekko.version>
-    <netty.version>4.1.141.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
     <pekko.http.version>1.4.2</pekko.http.version>
-    <micrometer.version>1.17.3</micrometer.version>
-    <logback.version>1.6.8</logback.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- The starters set this to package. -->
     <empty.jar.phase>none</empty.jar.phase>
     <!-- The plugin for GnuPG cannot sign a file whose path contains "..". -->
@@ -80,23 +80,23 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <!-- Without this, mvn spotless:apply fails when it reaches these projects. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.0.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-invoker-plugin</artifactId>
-          <version>3.10.1</version>
+          <version>3.11.0</version>
           <configuration>
             <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
             <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
@@ -114,7 +114,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>
@@ -162,7 +162,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>empty-jar</id>
@@ -226,7 +226,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.3</version>
+            <version>1.10.2</version>
             <configuration>
               <flattenMode>ossrh</flattenMode>
               <pomElements>

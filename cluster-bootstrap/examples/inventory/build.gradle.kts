@@ -15,13 +15,13 @@ dependencies {
 
 // Only Invoices needs these.
 dependencies {
-  implementation(platform("com.fasterxml.jackson:jackson-bom:2.21.9"))
+  implementation(platform("com.fasterxml.jackson:jackson-bom:2.23.1"))
   implementation("io.pekkoraft:pekko-raft-journal-plugin")
   implementation("org.apache.pekko:pekko-serialization-jackson_2.13")
 }
 
 dependencies {
-  testImplementation(platform("org.junit:junit-bom:5.13.4"))
+  testImplementation(platform("org.junit:junit-bom:5.14.5"))
   testImplementation("org.junit.jupiter:junit-jupiter")
   testImplementation("org.assertj:assertj-core:3.27.7")
   testImplementation("org.apache.pekko:pekko-actor-testkit-typed_2.13")

@@ -13,7 +13,7 @@
     <maven.compiler.source>17</maven.compiler.source>
     <maven.compiler.target>17</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <scala.version>3.3.7</scala.version>
+    <scala.version>3.3.9</scala.version>
   </properties>
 
   <repositories>

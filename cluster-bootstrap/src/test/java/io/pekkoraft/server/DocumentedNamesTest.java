@@ -77,7 +77,7 @@ class DocumentedNamesTest {
     assertThat(page.find("\\bpekko-raft(?:\\.[a-z]+(?:-[a-z]+)*)+\\b")).allMatch(PACKAGED::hasPath);
     assertThat(page.find("\\bPEKKO_RAFT_\\w+")).allMatch(Environment::isKnown);
     for (String name : page.find("\\bio(?:\\.\\w+)+\\.[A-Z]\\w+")) {
-      assertThat(Class.forName(name, false, getClass().getClassLoader())).isNotNull();
+      assertThat(Class.forName(name, false, getClass().getClassLoader()).getName()).isEqualTo(name);
     }
   }
 

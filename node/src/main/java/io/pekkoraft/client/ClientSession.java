@@ -39,6 +39,7 @@ public final class ClientSession implements RaftSession {
   private final SessionWindow window = new SessionWindow();
 
   /** One future per waiting command. It yields the command's number, or 0 on timeout. */
+  @SuppressWarnings("UndefinedEquals") // by identity
   private final Set<CompletableFuture<Long>> backlog = new LinkedHashSet<>();
 
   private final CompletableFuture<Boolean> endConfirmed = new CompletableFuture<>();

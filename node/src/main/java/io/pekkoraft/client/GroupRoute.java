@@ -110,6 +110,7 @@ public final class GroupRoute implements EpochRoute {
    * has been without a member, it keeps its remote client open. That client continues to track
    * membership changes, so it is ready if the route needs it again.
    */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public void use(@Nullable RaftGroup next) {
     if (next == null) {
       keepConnected();
@@ -408,6 +409,7 @@ public final class GroupRoute implements EpochRoute {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private void avoid(RaftGroup checked, boolean avoids) {
     List<Request<?>> abandoned;
     synchronized (this) {

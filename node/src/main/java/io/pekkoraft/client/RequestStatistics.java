@@ -29,6 +29,7 @@ final class RequestStatistics {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   void ended(ClientRequest request, Outcome outcome) {
     boolean succeeded = outcome instanceof Outcome.Committed;
     if (!succeeded) {

@@ -51,6 +51,7 @@ public final class SerializationCheck {
     return expected;
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private static void checkBinding(
       Serialization serialization,
       Class<?> type,

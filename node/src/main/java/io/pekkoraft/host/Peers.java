@@ -35,6 +35,7 @@ final class Peers {
   }
 
   /** Returns the member's actor, or null if its address is unknown. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   @Nullable Recipient get(NodeId member) {
     Map<NodeId, String> present = book.addresses();
     Resolved known = resolved;

@@ -46,6 +46,7 @@ final class SpareThreads {
     };
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   synchronized void check(ThreadPoolExecutor pool) {
     if (pool != watched) { // Pekko replaces the pool of a dispatcher that was unused
       watched = pool;

@@ -77,6 +77,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   abstract String reason();
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public final Behavior<NodeCommand> receive(
       TypedActorContext<NodeCommand> context, NodeCommand command) {
     Role next;
@@ -103,6 +104,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
    * Terminated} signal of a watched actor unhandled.
    */
   @Override
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public final Behavior<NodeCommand> receiveSignal(
       TypedActorContext<NodeCommand> context, Signal signal) {
     if (signal == PostStop.instance()) {

@@ -207,7 +207,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
                         : Stream.<Annotation>empty())
             .filter(subtype -> type.equals(element(subtype, "value")))
             .map(subtype -> element(subtype, "name"));
-    return firstName(Stream.concat(listed, Stream.ofNullable(valueOf(type, "JsonTypeName"))));
+    return firstName(Stream.<@Nullable Object>concat(listed, Stream.ofNullable(valueOf(type, "JsonTypeName"))));
   }
 
   /** Returns the name that Jackson stores for a subtype that was given none, without a package. */

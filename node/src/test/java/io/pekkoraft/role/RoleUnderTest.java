@@ -154,7 +154,7 @@ public final class RoleUnderTest {
 
   // --- driving the member
 
-  @SuppressWarnings("NullAway") // a role never touches the context
+  @SuppressWarnings({"NullAway", "ReferenceEquality"}) // a role never touches the context
   public void deliver(NodeCommand command) {
     Behavior<NodeCommand> next = ((Role) role).receive(null, command);
     if (next != Behaviors.<NodeCommand>same()) {

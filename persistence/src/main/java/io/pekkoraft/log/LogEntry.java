@@ -179,6 +179,7 @@ public final class LogEntry {
   }
 
   @InternalApi
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean isUnloaded() {
     return payload == UNLOADED;
   }
@@ -216,6 +217,7 @@ public final class LogEntry {
    * Returns true if this entry has only the position and the chain hash of a command, and not the
    * command itself. A witness stores such entries.
    */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean lacksPayload() {
     return payload == WITHHELD;
   }

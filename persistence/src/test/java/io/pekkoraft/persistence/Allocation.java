@@ -7,9 +7,9 @@ import java.lang.management.ManagementFactory;
 public final class Allocation {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  private final long before = THREADS.getThreadAllocatedBytes(Thread.currentThread().getId());
+  private final long before = THREADS.getCurrentThreadAllocatedBytes();
 
   public long bytes() {
-    return THREADS.getThreadAllocatedBytes(Thread.currentThread().getId()) - before;
+    return THREADS.getCurrentThreadAllocatedBytes() - before;
   }
 }

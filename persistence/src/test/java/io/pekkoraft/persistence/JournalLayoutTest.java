@@ -134,6 +134,7 @@ class JournalLayoutTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   void long_payloads_are_referenced_instead_of_copied() {
     for (int length = 1000; length < 1050; length++) {
       List<LogEntry> entries = entries(1, 3, 7, length);

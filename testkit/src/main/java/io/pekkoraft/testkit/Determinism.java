@@ -155,6 +155,7 @@ public final class Determinism {
    * Applies each command to two instances, one after the other. The first instance provides the
    * expected results and states for all checks.
    */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private void inTurns() {
     StateMachine one = newStateMachine.get();
     StateMachine other = newStateMachine.get();

@@ -31,7 +31,6 @@ final class MemberHandle implements AutoCloseable {
         "-Xmx" + heap,
         "-XX:+ExitOnOutOfMemoryError",
         // JDK 24 and later warn that Pekko uses Unsafe; older ones do not know the option.
-        "-XX:+IgnoreUnrecognizedVMOptions",
         "--sun-misc-unsafe-memory-access=allow");
   }
 

@@ -168,6 +168,7 @@ final class FencedConnection {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public @Nullable Object invoke(Object self, Method method, Object @Nullable [] given)
         throws Throwable {
       Object[] arguments = given == null ? new Object[0] : given;
@@ -202,6 +203,7 @@ final class FencedConnection {
       }
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private @Nullable Object wrap(@Nullable Object result) {
       if (result == null) {
         return null;

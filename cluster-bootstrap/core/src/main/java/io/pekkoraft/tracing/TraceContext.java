@@ -23,6 +23,7 @@ final class TraceContext {
   private static final TextMapGetter<Map<String, String>> GETTER =
       new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // an application may have an older OpenTelemetry
         public Iterable<String> keys(Map<String, String> carrier) {
           return carrier.keySet();
         }
@@ -37,7 +38,7 @@ final class TraceContext {
 
   static String write(Span span) {
     Map<String, String> fields = new HashMap<>();
-    W3C.inject(Context.root().with(span), fields, Map::put);
+    W3C.inject(Context.root().with(span), fields, (_, key, value) -> fields.put(key, value));
     String parent = fields.getOrDefault(PARENT, "");
     String state = fields.getOrDefault(STATE, "");
     return state.isEmpty() || state.length() > MAX_STATE_LENGTH ? parent : parent + ' ' + state;

@@ -25,6 +25,7 @@ class BesideClusterTest {
     return PekkoRaft.get(system).start("counter", new Counter());
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private static boolean up(ActorSystem<Void> system, long members) {
     return Cluster.get(system).selfMember().status() == MemberStatus.up()
         && Cluster.get(system).state().members().size() == members;

@@ -13,7 +13,9 @@ import io.pekkoraft.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -94,13 +96,10 @@ final class ManyClientsOnThreadsTest {
       String prefix = seed + "-";
       Runnable work =
           () -> {
-            DistantGroup[] clients = new DistantGroup[20];
+            Map<Integer, DistantGroup> clients = new HashMap<>();
             for (int step = 0; step < 150; step++) {
-              int at = random.nextInt(clients.length);
-              if (clients[at] == null) {
-                clients[at] = DistantGroup.find(system, "g");
-              }
-              DistantGroup client = clients[at];
+              int at = random.nextInt(20);
+              DistantGroup client = clients.computeIfAbsent(at, _ -> DistantGroup.find(system, "g"));
               String command = prefix + step;
               switch (random.nextInt(4)) {
                 case 0 -> asked.add(neverAnswered(client, 1 + random.nextInt(50)));
@@ -112,13 +111,13 @@ final class ManyClientsOnThreadsTest {
                 }
                 default -> {
                   client.close();
-                  clients[at] = null;
+                  clients.remove(at);
                 }
               }
               // Spreads the calls over time, so that some of them reach an idle client.
               Waiting.letPass(Duration.ofMillis(20));
             }
-            Stream.of(clients).filter(client -> client != null).forEach(DistantGroup::close);
+            clients.values().forEach(DistantGroup::close);
           };
       Thread thread = new Thread(work);
       thread.setUncaughtExceptionHandler((same, thrown) -> failures.add(thrown));

@@ -108,7 +108,7 @@ class RaftTracingTest {
         SOON,
         () -> {
           MEMBERS.stream()
-              .filter(name -> cluster.on(name, system -> orders(system).leadership()) != null)
+              .filter(name -> cluster.on(name, system -> orders(system).leadership() != null))
               .forEach(leading::add);
           return !leading.isEmpty();
         });

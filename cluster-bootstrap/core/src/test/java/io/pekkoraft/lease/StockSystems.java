@@ -151,6 +151,7 @@ public final class StockSystems implements AutoCloseable {
     return LeaseProvider.get(get(i)).getLease(name, "pekko-raft.lease", owner);
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   int membersUp(int seenBy) {
     int up = 0;
     for (var member : Cluster.get(get(seenBy)).state().getMembers()) {

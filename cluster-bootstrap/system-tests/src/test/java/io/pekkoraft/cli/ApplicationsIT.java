@@ -122,7 +122,6 @@ class ApplicationsIT {
                 java,
                 "-Xmx256m",
                 // docs/setup.md recommends these two options.
-                "-XX:+IgnoreUnrecognizedVMOptions",
                 "--sun-misc-unsafe-memory-access=allow",
                 // Makes CompletableFuture use the common pool. On a small machine the pool's
                 // parallelism would be below two, and the pool would not be used.

@@ -134,6 +134,6 @@ class JavaNodeScriptTest {
     assertThat(run(2, Map.of("JAVA_HOME", temp.toString()), "java-node", "Main"))
         .singleElement()
         .asString()
-        .contains("Java 17", "JAVA_HOME");
+        .contains("Java 25", "JAVA_HOME");
   }
 }

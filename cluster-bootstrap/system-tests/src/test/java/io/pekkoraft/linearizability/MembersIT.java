@@ -80,7 +80,7 @@ class MembersIT {
           assertThat(members.raft(next, PATIENCE, "replace", IDS.get(old), IDS.get(next)))
               .as("the member's output: %s", Clients.tail(members.log(next)))
               .contains(IDS.get(old) + " is no member any more");
-          present.remove((Integer) old);
+          present.remove(Integer.valueOf(old));
           present.add(next);
           clients.ask(use(present), "noted");
           members.kill(old);

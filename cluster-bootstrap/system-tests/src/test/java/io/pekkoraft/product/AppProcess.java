@@ -173,6 +173,7 @@ final class AppProcess {
   }
 
   /** Unlike {@link #isAlive}, returns true during the shutdown. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   boolean isRunning() {
     return machine.isRunning() && machine.system() == system;
   }

@@ -57,6 +57,7 @@ record SessionWorkload(Run run, String kind, int sessions) implements Workload {
       return client.session(run.chance(0.5) ? AppProcess.TIME_TO_LIVE : Duration.ofMinutes(1));
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     void propose() {
       if (client != process.client) { // the group was started again, with a new handle
         client = process.client;

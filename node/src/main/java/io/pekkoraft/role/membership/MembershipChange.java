@@ -382,6 +382,7 @@ public final class MembershipChange {
   }
 
   /** Returns whether the request is one of the pending changes. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean isAsked(ClientRequest request) {
     return asked.stream().anyMatch(present -> RaftRequest.original(present.request) == request);
   }

@@ -91,6 +91,7 @@ public final class FollowerReads {
     return !rounds.hasAny(read -> true);
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean has(ClientRequest read) {
     return rounds.hasAny(held -> RaftRequest.original(held) == read);
   }

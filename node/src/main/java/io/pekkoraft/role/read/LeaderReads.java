@@ -153,6 +153,7 @@ public final class LeaderReads {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean has(ClientRequest read) {
     return rounds.hasAny(
         requester ->

@@ -138,6 +138,7 @@ public final class Reads {
   }
 
   /** Describes why the read is pending, or returns an empty string if it is not held here. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public String awaited(ClientRequest read) {
     return waiting.entrySet().stream()
         .filter(at -> at.getValue().stream().anyMatch(one -> RaftRequest.original(one) == read))

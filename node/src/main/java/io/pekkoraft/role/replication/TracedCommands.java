@@ -14,6 +14,7 @@ public final class TracedCommands {
   private final Deque<Traced> notDurable = new ArrayDeque<>();
   private final Deque<Traced> notCommitted = new ArrayDeque<>();
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public void appended(long term, long index, ClientRequest request) {
     RequestTrace trace = request.trace();
     if (trace != RequestTrace.NONE) {

@@ -217,6 +217,7 @@ public final class Forwards {
   }
 
   /** Describes why the request is pending, or returns an empty string if it is not waiting here. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public String awaited(ClientRequest request) {
     for (InTerm forwarded : terms) {
       for (Forward forward : forwarded.waiting.values()) {

@@ -40,6 +40,7 @@ public final class PendingRequests {
   }
 
   /** Returns the index of a pending appended request, or 0 for any other request. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public long indexOf(ClientRequest request) {
     for (Appended pending : appended) {
       if (RaftRequest.original(pending.request()) == request) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.transport.loop;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
@@ -20,7 +21,8 @@ public final class Loop {
   /** Keyed by the event stream, which both an actor system and its dispatchers can access. */
   private static final Map<EventStream, Loop> LOOPS = new WeakHashMap<>();
 
-  private final NioEventLoopGroup group =
+  @SuppressWarnings("deprecation") // its successor would shut out an application with Netty 4.1
+  private final EventLoopGroup group =
       new NioEventLoopGroup(1, new DefaultThreadFactory("pekko-raft-loop", true));
   private final ScheduledExecutorService watching =
       Executors.newSingleThreadScheduledExecutor(

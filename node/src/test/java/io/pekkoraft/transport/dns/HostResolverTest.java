@@ -2,7 +2,9 @@ package io.pekkoraft.transport.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.Future;
 import io.pekkoraft.transport.Connection;
 import io.pekkoraft.transport.Sockets;
@@ -196,7 +198,7 @@ class HostResolverTest {
   @Test
   @EnabledIf("hasManyLoopbackAddresses")
   void each_connection_uses_the_current_address_of_the_host() throws IOException {
-    NioEventLoopGroup group = new NioEventLoopGroup(1);
+    EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try (NameServer server = new NameServer();
         ServerSocket before = listen("127.0.0.2", 0);
         ServerSocket after = listen("127.0.0.3", before.getLocalPort())) {

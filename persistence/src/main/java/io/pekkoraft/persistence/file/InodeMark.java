@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Lets a directory notice that its files are copies. The mark is a few empty files in {@code
  * origin/INODES.N}, and that name lists their inode numbers. A change of owner or permissions, a
  * rename and a remount keep those numbers, and no tool that copies files can choose them. Change
- * times would not survive {@code chown}, and many builds of Java 17 cannot read birth times.
+ * times would not survive {@code chown}, and not every file system has birth times.
  *
  * <p>A copy can still get the same numbers, because a file system reuses those of deleted files. So
  * the file with the middle number is in another subdirectory than the first and the last. A tool

@@ -12,6 +12,7 @@ import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.rules.TermRule;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ final class ForeignMessages {
 
   /** Delivers modified copies of some recent messages to their original receivers. */
   private static @Nullable String deliver(
-      World world, SplittableRandom random, UnaryOperator<@Nullable Envelope> change) {
+      World world, SplittableRandom random, Function<Envelope, @Nullable Envelope> change) {
     List<Envelope> recent = world.recent();
     String delivered = null;
     for (int i = 0; i < MESSAGES && !recent.isEmpty(); i++) {

@@ -132,6 +132,7 @@ final class ApplicationFaults {
     next();
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private void end() {
     period.finish();
     on = false;

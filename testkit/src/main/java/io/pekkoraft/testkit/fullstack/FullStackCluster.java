@@ -19,6 +19,7 @@ import io.pekkoraft.testkit.fullstack.group.FullStackMember;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -326,7 +327,7 @@ public final class FullStackCluster {
   }
 
   public String awaitLeaderAmong(List<String> candidates) {
-    String[] leader = new String[1];
+    @Nullable String[] leader = new String[1];
     await(
         "a leader among " + candidates,
         ELECTION_LIMIT,
@@ -334,7 +335,7 @@ public final class FullStackCluster {
           leader[0] = leader();
           return leader[0] != null && candidates.contains(leader[0]);
         });
-    return leader[0];
+    return Objects.requireNonNull(leader[0]);
   }
 
   /**

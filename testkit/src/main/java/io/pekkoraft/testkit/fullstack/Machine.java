@@ -374,6 +374,7 @@ public final class Machine {
         });
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private void hasTerminated(ActorSystem<?> terminated, Runnable then) {
     if (system == terminated) {
       closeConnections();

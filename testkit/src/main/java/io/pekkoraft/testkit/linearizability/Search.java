@@ -60,7 +60,7 @@ final class Search<S, I, O> {
     operations.sort(
         Comparator.<ClientOperation<I, O>, Boolean>comparing(
                 operation -> operation.outcome() == Outcome.UNKNOWN)
-            .thenComparing(ClientOperation::invoked));
+            .thenComparingLong(ClientOperation::invoked));
     this.known = (int) operations.stream().filter(one -> one.outcome() == Outcome.RETURNED).count();
     this.head = 2 * known;
     this.next = new int[2 * known + 1];

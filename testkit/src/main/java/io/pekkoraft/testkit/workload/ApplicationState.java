@@ -162,7 +162,7 @@ public final class ApplicationState implements SimulatedState {
 
   @Override
   public @Nullable CapturedState capture() {
-    CapturedState[] captured = new CapturedState[1];
+    @Nullable CapturedState[] captured = new CapturedState[1];
     watch("capture", "a snapshot", () -> captured[0] = machine.capture());
     return captured[0];
   }

@@ -408,7 +408,7 @@ final class SharedClient {
             check(false, "a watch has no gap", "forgotten");
           }
 
-          /** Resumes the watch, because members may be cut off, removed and added again. */
+          // Resumes the watch, because members may be cut off, removed and added again.
           @Override
           public void failed(WatchFailure failure) {
             WatchFailure.Reason reason = failure.reason();

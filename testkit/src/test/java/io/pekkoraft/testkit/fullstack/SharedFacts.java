@@ -98,6 +98,7 @@ final class SharedFacts {
    * @param by the state machine
    * @param asked the command if it acquires a lock, otherwise null
    */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   void applied(
       Object by, long at, long session, Structures state, Command.@Nullable Acquire asked) {
     if (at > index) {

@@ -256,6 +256,7 @@ class WaysOfJUnitTest {
     private static final AtomicInteger STARTED = new AtomicInteger();
 
     @RaftTest
+    @SuppressWarnings("LoopConditionChecker") // it is meant to hang
     void group(Cluster cluster) {
       twoOrders(cluster);
       boolean hangs = STARTED.incrementAndGet() % 2 == 0;

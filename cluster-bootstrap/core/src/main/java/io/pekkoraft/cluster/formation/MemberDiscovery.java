@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -206,7 +207,7 @@ final class MemberDiscovery {
   }
 
   private List<String> addressesOfMembers() {
-    return Stream.ofNullable(members)
+    return Optional.ofNullable(members).stream()
         .flatMap(present -> present.members().stream())
         .flatMap(member -> Stream.ofNullable(settings.book().address(member.id())))
         .toList();

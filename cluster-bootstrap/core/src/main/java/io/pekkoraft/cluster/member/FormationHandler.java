@@ -190,6 +190,7 @@ final class FormationHandler implements FormationListener {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public void formed(Proposal proposal, boolean mayFound) {
     isNewcomer =
         !isRejoining() && proposal.configuration().member(membership.identity().node()) == null;
@@ -369,6 +370,7 @@ final class FormationHandler implements FormationListener {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private void decide(
       RaftGroup run, RaftStatus own, NodeId teller, GroupIdentity other, boolean isNew) {
     Predicate<MemberState> isSameRun = state -> state.run() == run;

@@ -282,6 +282,7 @@ public final class LocalMember extends MemberRequests {
   }
 
   /** Whether this member was started with the given state machine instance. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean uses(StateMachine other) {
     return stateMachine == other;
   }

@@ -52,6 +52,7 @@ final class MemberSession implements RaftSession {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout, Runnable afterWait) {
     Objects.requireNonNull(command, "command");
     Objects.requireNonNull(timeout, "timeout");

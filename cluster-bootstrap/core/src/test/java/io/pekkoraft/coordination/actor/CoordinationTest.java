@@ -82,6 +82,7 @@ class CoordinationTest {
     assertThat(holder.holds()).isFalse();
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private Place processOf(Host host) {
     return processes.all().stream()
         .filter(process -> process.session() == host.session)

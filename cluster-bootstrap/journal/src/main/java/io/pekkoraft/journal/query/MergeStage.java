@@ -152,6 +152,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
       latest = lastStamp;
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private void emitPassedItems() {
       long passed = readers.stream().mapToLong(it -> it.cursor.position).min().orElseThrow();
       List<T> items = new ArrayList<>();

@@ -19,7 +19,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** A {@link RocksStore} snapshot in the form of a checkpoint. Closing deletes its files. */
-record CheckpointFiles(Path directory, @Override List<StateFile> files) implements CapturedFiles {
+record CheckpointFiles(Path directory, List<StateFile> files) implements CapturedFiles {
 
   private static final String EXPORT = "export";
   private static final String TABLE = ".sst";
@@ -100,7 +100,7 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
     }
   }
 
-  private record CheckedFile(@Override Path path, RocksDatabase source) implements StateFile {
+  private record CheckedFile(Path path, RocksDatabase source) implements StateFile {
     @Override
     public String name() {
       return String.valueOf(path.getFileName());

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * The files of a {@link MemoryStore} snapshot. Entries are grouped into files by the first byte of
  * their key.
  */
-record EntryFiles(@Override List<StateFile> files) implements CapturedFiles {
+record EntryFiles(List<StateFile> files) implements CapturedFiles {
 
   private static final String PREFIX = "entries-";
 

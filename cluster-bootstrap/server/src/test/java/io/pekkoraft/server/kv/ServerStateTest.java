@@ -143,7 +143,7 @@ class ServerStateTest {
     ServerState state = new ServerState();
     List<WeakReference<byte[]>> old = fill(state);
     byte[] received = snapshot(state);
-    long restorer = Thread.currentThread().getId();
+    long restorer = Thread.currentThread().threadId();
     CountDownLatch writes = new CountDownLatch(1);
     AtomicBoolean restored = new AtomicBoolean();
     OutputStream slowDisk =
@@ -177,7 +177,7 @@ class ServerStateTest {
 
   private static boolean waitsForThisThread(long other) {
     return ManagementFactory.getThreadMXBean().getThreadInfo(other).getLockOwnerId()
-        == Thread.currentThread().getId();
+        == Thread.currentThread().threadId();
   }
 
   @Test

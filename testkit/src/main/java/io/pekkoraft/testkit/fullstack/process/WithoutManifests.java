@@ -28,6 +28,7 @@ public final class WithoutManifests extends ClassLoader {
   }
 
   /** Returns a loader that delegates to the current thread's context class loader. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public static ClassLoader ofThread() {
     ClassLoader present = Thread.currentThread().getContextClassLoader();
     return present == null || present == USUAL.getParent() ? USUAL : new WithoutManifests(present);

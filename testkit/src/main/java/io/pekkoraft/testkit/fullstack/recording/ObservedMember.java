@@ -108,6 +108,7 @@ public final class ObservedMember implements NodeObserver {
    * Returns the observer to which this member's decisions are passed. The world's listener supplies
    * it, so a new one is requested whenever that listener has changed.
    */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private NodeObserver currentObserver() {
     WorldListener present = boot.machine().world().listener();
     if (present != lastListener) {
