@@ -40,11 +40,10 @@ class ReportedRequestsTest {
 
   private void main(ActorSystem<?> system) {
     Behavior<Square> squares =
-        Behaviors.receiveMessage(
-            square -> {
-              square.replyTo().tell(square.number() * square.number());
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(square -> {
+          square.replyTo().tell(square.number() * square.number());
+          return Behaviors.same();
+        });
     proxies.add(RaftSingleton.get(system).init(RaftSingletonActor.of(token -> squares, "squares")));
     counters.add(PekkoRaft.get(system).start(COUNTER));
   }

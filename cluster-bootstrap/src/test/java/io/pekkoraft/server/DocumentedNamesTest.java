@@ -51,11 +51,9 @@ class DocumentedNamesTest {
    */
   static Stream<Arguments> configurations() throws IOException {
     return Page.all().stream()
-        .map(
-            page ->
-                new Page(
-                    page.name(),
-                    page.text().replaceAll("(?s)/examples/carts/\\S+ -->\n```.*?```", "")))
+        .map(page ->
+            new Page(
+                page.name(), page.text().replaceAll("(?s)/examples/carts/\\S+ -->\n```.*?```", "")))
         .flatMap(page -> page.blocks("hocon").stream().map(block -> Arguments.of(page, block)));
   }
 

@@ -103,11 +103,10 @@ public final class TypedRaftClient<C, Q, A> {
     }
     return propose
         .apply(bytes)
-        .thenApply(
-            outcome ->
-                outcome instanceof Outcome.Committed done
-                    ? TypedAnswers.read(done, codecs.answers())
-                    : new TypedOutcome.Unanswered<>(outcome));
+        .thenApply(outcome ->
+            outcome instanceof Outcome.Committed done
+                ? TypedAnswers.read(done, codecs.answers())
+                : new TypedOutcome.Unanswered<>(outcome));
   }
 
   /** Encodes a query and sends it with {@link RaftClient#read}. */

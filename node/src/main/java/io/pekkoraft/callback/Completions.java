@@ -53,12 +53,11 @@ public final class Completions implements Extension {
     }
     CompletableFuture<T> handed = new CompletableFuture<>();
     var unused =
-        stage.whenComplete(
-            (value, failure) ->
-                executor.execute(
-                    failure == null
-                        ? () -> handed.complete(value)
-                        : () -> handed.completeExceptionally(failure)));
+        stage.whenComplete((value, failure) ->
+            executor.execute(
+                failure == null
+                    ? () -> handed.complete(value)
+                    : () -> handed.completeExceptionally(failure)));
     return handed;
   }
 

@@ -159,36 +159,34 @@ final class ClientEndpoint {
     ServedMember member = clients.member(look.group());
     ServedMember withheld = clients.withheldMember(look.group());
     if (withheld != null) { // clients get only the addresses of an internal group
-      withheld.look(
-          view ->
-              reply(
-                  caller,
-                  new View(
-                      0,
-                      0,
-                      "",
-                      noMemberReason(look.group()),
-                      addresses(view),
-                      unknown,
-                      view.epoch(),
-                      view.configuration())));
+      withheld.look(view ->
+          reply(
+              caller,
+              new View(
+                  0,
+                  0,
+                  "",
+                  noMemberReason(look.group()),
+                  addresses(view),
+                  unknown,
+                  view.epoch(),
+                  view.configuration())));
     } else if (member == null) {
       List<String> others = clients.otherPlacesFor(look.group());
       reply(caller, new View(0, 0, "", noMemberReason(look.group()), others, unknown));
     } else {
-      member.look(
-          view ->
-              reply(
-                  caller,
-                  new View(
-                      view.term(),
-                      view.commitIndex(),
-                      view.leader(),
-                      view.reason(),
-                      view.members(),
-                      unknown,
-                      view.epoch(),
-                      view.configuration())));
+      member.look(view ->
+          reply(
+              caller,
+              new View(
+                  view.term(),
+                  view.commitIndex(),
+                  view.leader(),
+                  view.reason(),
+                  view.members(),
+                  unknown,
+                  view.epoch(),
+                  view.configuration())));
     }
   }
 
@@ -232,13 +230,12 @@ final class ClientEndpoint {
         all.computeIfAbsent(next.to(), first -> new ArrayList<>()).add(sendable(answered));
       }
     }
-    all.forEach(
-        (caller, some) ->
-            Bundles.send(
-                some,
-                Answered::carriedBytes,
-                MAX_BYTES,
-                together -> reply(caller, new Outcomes(together))));
+    all.forEach((caller, some) ->
+        Bundles.send(
+            some,
+            Answered::carriedBytes,
+            MAX_BYTES,
+            together -> reply(caller, new Outcomes(together))));
   }
 
   private void sendInParts(Caller caller, long request, Outcome.Committed answer) {

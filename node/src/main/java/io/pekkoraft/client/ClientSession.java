@@ -229,21 +229,20 @@ public final class ClientSession implements RaftSession {
     return ready.thenCompose(
         channel
             .tracer()
-            .carried(
-                outcome ->
-                    outcome instanceof Outcome.Committed
-                        ? ask(
-                            number,
-                            command,
-                            commandEpoch,
-                            left.minusNanos(scheduler.monotonicNanos() - askedNanos))
-                        : CompletableFuture.completedFuture(
-                            outcome instanceof Outcome.Indeterminate unknown
-                                ? new Outcome.NoLeader(
-                                    "the command was not sent, because its session could not be"
-                                        + " opened: "
-                                        + unknown.reason())
-                                : outcome)));
+            .carried(outcome ->
+                outcome instanceof Outcome.Committed
+                    ? ask(
+                        number,
+                        command,
+                        commandEpoch,
+                        left.minusNanos(scheduler.monotonicNanos() - askedNanos))
+                    : CompletableFuture.completedFuture(
+                        outcome instanceof Outcome.Indeterminate unknown
+                            ? new Outcome.NoLeader(
+                                "the command was not sent, because its session could not be"
+                                    + " opened: "
+                                    + unknown.reason())
+                            : outcome)));
   }
 
   private synchronized @Nullable SessionRequest requestIfSendable(long number, byte[] command) {
@@ -261,15 +260,14 @@ public final class ClientSession implements RaftSession {
       long number, SessionRequest request, EpochBinding commandEpoch, Duration left) {
     return channel
         .submitOnce(request, left, inOwnEpoch().and(commandEpoch::admits))
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Overloaded) {
-                synchronized (this) {
-                  window.refused(number);
-                }
-              }
-              return checkSessionEnd(outcome);
-            });
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Overloaded) {
+            synchronized (this) {
+              window.refused(number);
+            }
+          }
+          return checkSessionEnd(outcome);
+        });
   }
 
   /**

@@ -57,17 +57,14 @@ public final class Clients implements Extension {
     ActorRef<Object> unused =
         Transport.of(system)
             .start(
-                Behaviors.setup(
-                    context -> {
-                      ClientEndpoint endpoint =
-                          new ClientEndpoint(
-                              this, () -> context.getSelf().tell(ClientEndpoint.FLUSH));
-                      return Behaviors.receiveMessage(
-                          message -> {
-                            receive(endpoint, message);
-                            return Behaviors.same();
-                          });
-                    }),
+                Behaviors.setup(context -> {
+                  ClientEndpoint endpoint =
+                      new ClientEndpoint(this, () -> context.getSelf().tell(ClientEndpoint.FLUSH));
+                  return Behaviors.receiveMessage(message -> {
+                    receive(endpoint, message);
+                    return Behaviors.same();
+                  });
+                }),
                 NAME,
                 DispatcherSelector.fromConfig(MemberActors.DISPATCHER),
                 ClientEnvelope.class,

@@ -324,13 +324,12 @@ public final class GroupRoute implements EpochRoute {
     var unused =
         isFine
             .thenCompose(fine -> fine ? returnTo(own) : tryOthers(own, isOnMember))
-            .whenComplete(
-                (nothing, failure) -> {
-                  if (failure != null) {
-                    LOG.debug("{}: the other members cannot be asked.", group, failure);
-                  }
-                  scheduler.schedule(PROBE_TIMEOUT, this::watch);
-                });
+            .whenComplete((nothing, failure) -> {
+              if (failure != null) {
+                LOG.debug("{}: the other members cannot be asked.", group, failure);
+              }
+              scheduler.schedule(PROBE_TIMEOUT, this::watch);
+            });
   }
 
   private boolean hasSlowRequest() {
@@ -377,16 +376,14 @@ public final class GroupRoute implements EpochRoute {
     ReadConsistency ofLeader = ReadConsistency.linearizable();
     return isAnswered(
             connected().readIn(EpochBinding.NONE, smallQuery, ofLeader, REMOTE_PROBE_TIMEOUT))
-        .thenCompose(
-            othersServe ->
-                othersServe && isOnMember
-                    ? serves(own).thenApply(serves -> !serves) // an election may just have ended
-                    : done(othersServe))
-        .thenApply(
-            usesOthers -> {
-              avoid(own, usesOthers);
-              return Done.done();
-            });
+        .thenCompose(othersServe ->
+            othersServe && isOnMember
+                ? serves(own).thenApply(serves -> !serves) // an election may just have ended
+                : done(othersServe))
+        .thenApply(usesOthers -> {
+          avoid(own, usesOthers);
+          return Done.done();
+        });
   }
 
   private Remote keepConnected() {

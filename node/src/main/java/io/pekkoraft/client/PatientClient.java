@@ -129,14 +129,13 @@ public final class PatientClient {
             var unused =
                 scheduler
                     .sleep(RETRY_AFTER)
-                    .thenAccept(
-                        hasSlept -> {
-                          if (hasSlept && !closed) {
-                            poll(query, isWanted, endNanos, last);
-                          } else {
-                            last.complete(outcome);
-                          }
-                        });
+                    .thenAccept(hasSlept -> {
+                      if (hasSlept && !closed) {
+                        poll(query, isWanted, endNanos, last);
+                      } else {
+                        last.complete(outcome);
+                      }
+                    });
           } else {
             last.complete(outcome);
           }
@@ -177,9 +176,8 @@ public final class PatientClient {
             attempt.apply(left).thenApply(result -> type.mapFailure(result, PatientClient::ended));
     return untilLed
         .retry(type, Duration.ofNanos(endNanos - scheduler.monotonicNanos()), unlessEnded)
-        .thenApply(
-            result ->
-                type.mapFailure(result, last -> last instanceof Outcome.TimedOut ? refusal : last));
+        .thenApply(result ->
+            type.mapFailure(result, last -> last instanceof Outcome.TimedOut ? refusal : last));
   }
 
   /**

@@ -49,14 +49,13 @@ public final class Readiness {
     var unused =
         scheduler
             .handOver(answer)
-            .whenComplete(
-                (now, failure) -> {
-                  if (failure == null) {
-                    decide(now);
-                  } else {
-                    ready.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((now, failure) -> {
+              if (failure == null) {
+                decide(now);
+              } else {
+                ready.completeExceptionally(failure);
+              }
+            });
   }
 
   private void decide(RaftHealth now) {

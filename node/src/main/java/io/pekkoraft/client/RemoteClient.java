@@ -156,11 +156,10 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
     }
     return request
         .get()
-        .whenComplete(
-            (result, failure) -> {
-              credits.giveBack();
-              waiting.decrementAndGet();
-            })
+        .whenComplete((result, failure) -> {
+          credits.giveBack();
+          waiting.decrementAndGet();
+        })
         .thenApply(result -> type.mapFailure(result, this::explained));
   }
 

@@ -171,22 +171,20 @@ final class RemoteClientActor {
     Runnable closeQueue = Termination.atLatest(system, () -> queue.close(Refusal.CLIENT_ENDED));
     ActorRef<Object> started =
         system.systemActorOf(
-            Behaviors.<Object>setup(
-                context ->
-                    Behaviors.withTimers(
-                        timers ->
-                            new RemoteClientActor(
-                                    context.getSelf(),
-                                    system,
-                                    timers,
-                                    group,
-                                    queue,
-                                    maxSent,
-                                    candidates,
-                                    weakReads,
-                                    epochs,
-                                    listener)
-                                .behavior(closeQueue))),
+            Behaviors.<Object>setup(context ->
+                Behaviors.withTimers(timers ->
+                    new RemoteClientActor(
+                            context.getSelf(),
+                            system,
+                            timers,
+                            group,
+                            queue,
+                            maxSent,
+                            candidates,
+                            weakReads,
+                            epochs,
+                            listener)
+                        .behavior(closeQueue))),
             actorName,
             DispatcherSelector.fromConfig(MemberActors.DISPATCHER));
     queue.open(() -> started.tell(Signal.DRAW));
@@ -270,14 +268,13 @@ final class RemoteClientActor {
     var unused =
         candidates
             .get()
-            .whenComplete(
-                (processes, failure) -> {
-                  if (failure == null) {
-                    self.tell(new Discovered(processes));
-                  } else {
-                    self.tell(new LookupFailed(failure));
-                  }
-                });
+            .whenComplete((processes, failure) -> {
+              if (failure == null) {
+                self.tell(new Discovered(processes));
+              } else {
+                self.tell(new LookupFailed(failure));
+              }
+            });
   }
 
   private Behavior<Object> onDiscovered(Discovered discovered) {

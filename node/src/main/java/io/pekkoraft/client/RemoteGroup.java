@@ -137,15 +137,14 @@ final class RemoteGroup {
     discovered = processes;
     processes.stream()
         .sorted() // so that the order is the same in each run of a simulation
-        .forEach(
-            process -> {
-              RemoteMember known = contacts.get(process);
-              if (known == null) {
-                add(process);
-              } else if (!known.isReachable()) {
-                poll(known);
-              }
-            });
+        .forEach(process -> {
+          RemoteMember known = contacts.get(process);
+          if (known == null) {
+            add(process);
+          } else if (!known.isReachable()) {
+            poll(known);
+          }
+        });
   }
 
   /** Adds and polls a process, unless it is known. Returns null if the address is invalid. */
@@ -366,11 +365,10 @@ final class RemoteGroup {
   /** Returns the addresses of the members, the leader, and the processes with pending requests. */
   List<String> inUse() {
     return contacts.values().stream()
-        .filter(
-            contact ->
-                members.contains(contact.process)
-                    || contact.process.equals(leader)
-                    || !contact.sent.isEmpty())
+        .filter(contact ->
+            members.contains(contact.process)
+                || contact.process.equals(leader)
+                || !contact.sent.isEmpty())
         .map(contact -> contact.process)
         .toList();
   }

@@ -91,13 +91,12 @@ final class RequestSender {
       }
       take(forAny.remove(), next, outgoing);
     }
-    outgoing.forEach(
-        (member, all) ->
-            Bundles.send(
-                all,
-                Request::carriedBytes,
-                MAX_MESSAGE_BYTES,
-                some -> member.tell(new Requests(group.name(), some, queue.epoch()))));
+    outgoing.forEach((member, all) ->
+        Bundles.send(
+            all,
+            Request::carriedBytes,
+            MAX_MESSAGE_BYTES,
+            some -> member.tell(new Requests(group.name(), some, queue.epoch()))));
   }
 
   private void take(

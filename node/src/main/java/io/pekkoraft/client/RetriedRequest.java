@@ -95,11 +95,10 @@ abstract class RetriedRequest<R> {
   /** Completes the request exceptionally if the given step fails. */
   final void failWith(CompletionStage<Void> step) {
     var unused =
-        step.exceptionally(
-            exception -> {
-              answer.completeExceptionally(exception);
-              return null;
-            });
+        step.exceptionally(exception -> {
+          answer.completeExceptionally(exception);
+          return null;
+        });
   }
 
   final long leftNanos() {

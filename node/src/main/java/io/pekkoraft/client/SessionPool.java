@@ -79,15 +79,14 @@ final class SessionPool<S extends RaftSession> {
     }
     CompletionStage<Outcome> sent = send.apply(slot.session, timeout);
     return sent.thenCompose(
-        tracer.carried(
-            outcome -> {
-              slot.outstanding.decrementAndGet();
-              if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
-                return sent;
-              }
-              retire(slot);
-              return propose(Duration.ofNanos(endNanos - scheduler.monotonicNanos()), send);
-            }));
+        tracer.carried(outcome -> {
+          slot.outstanding.decrementAndGet();
+          if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+            return sent;
+          }
+          retire(slot);
+          return propose(Duration.ofNanos(endNanos - scheduler.monotonicNanos()), send);
+        }));
   }
 
   private synchronized @Nullable Slot take() {

@@ -279,11 +279,10 @@ public final class Grants {
     long after = FORGET_AFTER * settings.electionTimeoutNanos();
     sessions
         .values()
-        .removeIf(
-            session ->
-                nowNanos - session.heardNanos() > after
-                    && view.heldBy(session.id).isEmpty()
-                    && undecided(session.id).isEmpty());
+        .removeIf(session ->
+            nowNanos - session.heardNanos() > after
+                && view.heldBy(session.id).isEmpty()
+                && undecided(session.id).isEmpty());
   }
 
   /** Records the outcome of a proposal. */

@@ -37,11 +37,10 @@ final class Rebalancing {
   void consider(TableView view, NameDistribution spread, Decisions decisions, long nowNanos) {
     asked
         .entrySet()
-        .removeIf(
-            move -> {
-              TableEntry entry = view.entry(move.getKey());
-              return entry == null || entry.token() != move.getValue().token();
-            });
+        .removeIf(move -> {
+          TableEntry entry = view.entry(move.getKey());
+          return entry == null || entry.token() != move.getValue().token();
+        });
     TableEntry entry =
         spread.nextToMove(
             view, held -> !asked.containsKey(held.name()) && !decisions.isDeciding(held.name()));

@@ -47,14 +47,13 @@ final class Evidence {
     boolean believesRefusals = 2 * reporting >= admitted.size();
     return admitted.stream()
         .filter(node -> tracker.hasMissedRenewals(node, nowNanos))
-        .filter(
-            node ->
-                allHaveRestarted
-                    || isReplaced(node, roster, recent)
-                    || (tracker.isUnheard(node, nowNanos)
-                        && isLost(node, admitted, recent)
-                        && canSpare.test(node))
-                    || (believesRefusals && port.signOf(node) == Sign.REFUSES))
+        .filter(node ->
+            allHaveRestarted
+                || isReplaced(node, roster, recent)
+                || (tracker.isUnheard(node, nowNanos)
+                    && isLost(node, admitted, recent)
+                    && canSpare.test(node))
+                || (believesRefusals && port.signOf(node) == Sign.REFUSES))
         .toList();
   }
 

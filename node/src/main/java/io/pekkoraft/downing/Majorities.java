@@ -99,9 +99,8 @@ public record Majorities(List<Group> groups, Set<String> running) {
   boolean areMostVoters(Collection<ClusterNode> nodes) {
     Set<String> addresses = nodes.stream().map(ClusterNode::address).collect(Collectors.toSet());
     return groups.stream()
-        .anyMatch(
-            group ->
-                group.configuration().isMajority(group.votersAt(addresses::contains)::contains));
+        .anyMatch(group ->
+            group.configuration().isMajority(group.votersAt(addresses::contains)::contains));
   }
 
   /**

@@ -25,11 +25,10 @@ final class BackgroundWorker {
     if (actor == null) {
       actor =
           owner.spawn(
-              Behaviors.<Runnable>receiveMessage(
-                  next -> {
-                    next.run();
-                    return Behaviors.same();
-                  }),
+              Behaviors.<Runnable>receiveMessage(next -> {
+                next.run();
+                return Behaviors.same();
+              }),
               name,
               DispatcherSelector.sameAsParent());
       owner.watch(actor); // if the child fails, the parent and the whole member fail too

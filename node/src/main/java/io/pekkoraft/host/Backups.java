@@ -76,12 +76,11 @@ final class Backups {
    */
   CompletionStage<InputStream> open(CompletionStage<ReadOutcome> barrier, Snapshots snapshots) {
     Instant now = now();
-    return barrier.thenCompose(
-        read ->
-            read instanceof ReadOutcome.Answered done
-                ? open(snapshots, done.index(), now, null, ATTEMPTS)
-                : CompletableFuture.failedFuture(
-                    new IOException(whyNotCurrent(((ReadOutcome.Refused) read).why()))));
+    return barrier.thenCompose(read ->
+        read instanceof ReadOutcome.Answered done
+            ? open(snapshots, done.index(), now, null, ATTEMPTS)
+            : CompletableFuture.failedFuture(
+                new IOException(whyNotCurrent(((ReadOutcome.Refused) read).why()))));
   }
 
   /** Opens a backup that includes the given entry. */

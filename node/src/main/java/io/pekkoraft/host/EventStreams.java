@@ -24,15 +24,14 @@ public final class EventStreams {
   /** Implements {@link io.pekkoraft.api.RaftGroup#events}. */
   public static Source<GroupEvent, NotUsed> source(Listeners listeners) {
     return Source.<GroupEvent>queue(BUFFER)
-        .watchTermination(
-            (queue, ended) -> {
-              Runnable detach =
-                  listeners.attach(event -> offer(queue, event), () -> end(queue::complete));
-              // Pass a direct executor, because the stage that Pekko provides would otherwise run
-              // the callback on the common pool.
-              var unused = ended.whenCompleteAsync((done, failure) -> detach.run(), Runnable::run);
-              return NotUsed.getInstance();
-            });
+        .watchTermination((queue, ended) -> {
+          Runnable detach =
+              listeners.attach(event -> offer(queue, event), () -> end(queue::complete));
+          // Pass a direct executor, because the stage that Pekko provides would otherwise run
+          // the callback on the common pool.
+          var unused = ended.whenCompleteAsync((done, failure) -> detach.run(), Runnable::run);
+          return NotUsed.getInstance();
+        });
   }
 
   /** Implements {@link io.pekkoraft.api.RaftGroup#subscribe(ActorRef)}. */

@@ -285,13 +285,12 @@ final class LocalRaftGroup implements HostedMember {
     return completions.handOver(
         retries
             .retryIdempotent(ResultType.READ, timeout, requestQueue::submitReadBarrier)
-            .thenCompose(
-                read ->
-                    read instanceof ReadOutcome.Answered done
-                        ? CompletableFuture.completedFuture(done.index())
-                        : CompletableFuture.failedFuture(
-                            new IOException(
-                                "no majority answers: " + ((ReadOutcome.Refused) read).why()))));
+            .thenCompose(read ->
+                read instanceof ReadOutcome.Answered done
+                    ? CompletableFuture.completedFuture(done.index())
+                    : CompletableFuture.failedFuture(
+                        new IOException(
+                            "no majority answers: " + ((ReadOutcome.Refused) read).why()))));
   }
 
   @Override

@@ -129,32 +129,31 @@ final class MemberCleanup {
   }
 
   private Behavior<Command> waiting(TimerScheduler<Command> timers, Runnable end) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.receive(Command.class)
-                .onMessage(Expire.class, expire -> onExpire())
-                .onMessage(
-                    Watch.class,
-                    watch -> {
-                      context.watchWith(watch.node(), new NodeEnded(watch.node()));
-                      return Behaviors.same();
-                    })
-                .onMessage(
-                    NodeEnded.class,
-                    nodeEnded -> {
-                      if (!host.isNameTaken(nodeEnded.node())) {
-                        return Behaviors.stopped();
-                      }
-                      timers.startSingleTimer(nodeEnded, POLL_INTERVAL);
-                      return Behaviors.same();
-                    })
-                .onSignal(
-                    PostStop.class,
-                    stopped -> {
-                      end.run();
-                      return Behaviors.same();
-                    })
-                .build());
+    return Behaviors.setup(context ->
+        Behaviors.receive(Command.class)
+            .onMessage(Expire.class, expire -> onExpire())
+            .onMessage(
+                Watch.class,
+                watch -> {
+                  context.watchWith(watch.node(), new NodeEnded(watch.node()));
+                  return Behaviors.same();
+                })
+            .onMessage(
+                NodeEnded.class,
+                nodeEnded -> {
+                  if (!host.isNameTaken(nodeEnded.node())) {
+                    return Behaviors.stopped();
+                  }
+                  timers.startSingleTimer(nodeEnded, POLL_INTERVAL);
+                  return Behaviors.same();
+                })
+            .onSignal(
+                PostStop.class,
+                stopped -> {
+                  end.run();
+                  return Behaviors.same();
+                })
+            .build());
   }
 
   private Behavior<Command> onExpire() {

@@ -65,12 +65,11 @@ final class OrderedStop {
   void ifEndedBefore(CompletableFuture<?> answer, Runnable giveUp) {
     var unused =
         CompletableFuture.anyOf(answer, ended) // ended.thenRun would leak one callback per call
-            .thenRun(
-                () -> {
-                  if (!answer.isDone()) {
-                    giveUp.run();
-                  }
-                });
+            .thenRun(() -> {
+              if (!answer.isDone()) {
+                giveUp.run();
+              }
+            });
   }
 
   private CompletionStage<Done> drained(Duration atMost) {

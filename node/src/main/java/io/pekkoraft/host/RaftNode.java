@@ -277,22 +277,20 @@ public final class RaftNode {
       EffectWatch effects,
       SleepPermission sleep,
       NodeObserver observer) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    recovering(
-                        context,
-                        timers,
-                        settings,
-                        book,
-                        requestQueue,
-                        files,
-                        cleanup,
-                        recorder,
-                        effects,
-                        sleep,
-                        observer)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            recovering(
+                context,
+                timers,
+                settings,
+                book,
+                requestQueue,
+                files,
+                cleanup,
+                recorder,
+                effects,
+                sleep,
+                observer)));
   }
 
   private static Recovering recovering(

@@ -78,17 +78,16 @@ final class SnapshotFileRemoval {
                 system
                     .dispatchers()
                     .lookup(DispatcherSelector.fromConfig("pekko-raft.blocking-dispatcher")))
-            .whenComplete(
-                (areGone, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(failure);
-                  } else if (areGone) {
-                    result.complete(Done.done());
-                  } else {
-                    Duration doubled = pause.multipliedBy(2);
-                    round(doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE);
-                  }
-                });
+            .whenComplete((areGone, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              } else if (areGone) {
+                result.complete(Done.done());
+              } else {
+                Duration doubled = pause.multipliedBy(2);
+                round(doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE);
+              }
+            });
   }
 
   private CompletionStage<?> commitIfWritten(Outcome outcome) {

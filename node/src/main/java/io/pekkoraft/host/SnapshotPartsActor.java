@@ -153,10 +153,8 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       SnapshotBudget budget,
       LongSupplier monotonicNanos,
       @Nullable FileBackedState ownStore) {
-    return Behaviors.setup(
-        context ->
-            new SnapshotPartsActor(
-                context, files, results, node, budget, monotonicNanos, ownStore));
+    return Behaviors.setup(context ->
+        new SnapshotPartsActor(context, files, results, node, budget, monotonicNanos, ownStore));
   }
 
   @Override

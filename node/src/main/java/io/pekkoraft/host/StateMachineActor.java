@@ -227,11 +227,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         new BackgroundReads(
             applier,
             task ->
-                reader.run(
-                    () -> {
-                      task.run();
-                      self.tell(new ReadEnded());
-                    }));
+                reader.run(() -> {
+                  task.run();
+                  self.tell(new ReadEnded());
+                }));
   }
 
   static Applier applier(
@@ -267,10 +266,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
       ActorRef<NodeCommand> node,
       LongSupplier monotonicNanos,
       Runnable writeResults) {
-    return Behaviors.setup(
-        context ->
-            new StateMachineActor(
-                context, applier, pace, unfinished, node, monotonicNanos, writeResults));
+    return Behaviors.setup(context ->
+        new StateMachineActor(
+            context, applier, pace, unfinished, node, monotonicNanos, writeResults));
   }
 
   /** Returns the behaviour that writes captured states in the background. */

@@ -33,11 +33,10 @@ final class BackgroundCommit {
 
   private NodeCommand complete() {
     try {
-      StateCalls.guarded(
-          () -> {
-            prepared.complete();
-            return prepared;
-          });
+      StateCalls.guarded(() -> {
+        prepared.complete();
+        return prepared;
+      });
       return new NodeCommand.SnapshotTaken(index, "", 0, "");
     } catch (IOException e) {
       return new NodeCommand.SnapshotNotTaken(e);

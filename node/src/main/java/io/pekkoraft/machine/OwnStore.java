@@ -149,12 +149,11 @@ final class OwnStore {
     finishBackgroundCommit();
     StatePosition position = new StatePosition(group, index, hash, own, verdict.at(index));
     byte[] bytes = position.toBytes();
-    StateCalls.guarded(
-        () -> {
-          sizeBytes = state.sizeBytes();
-          state.commit(bytes);
-          return bytes;
-        });
+    StateCalls.guarded(() -> {
+      sizeBytes = state.sizeBytes();
+      state.commit(bytes);
+      return bytes;
+    });
     stored = position;
     usableIndex = position.index();
     verdict.setCommitted(position.verdict());

@@ -121,11 +121,10 @@ abstract class SnapshotSource {
     }
 
     private void writeTo(OutputStream out) throws IOException {
-      StateCalls.guarded(
-          () -> {
-            SessionSnapshot.write(own, out, machine::writeSnapshot);
-            return out;
-          });
+      StateCalls.guarded(() -> {
+        SessionSnapshot.write(own, out, machine::writeSnapshot);
+        return out;
+      });
     }
 
     @Override
@@ -153,11 +152,10 @@ abstract class SnapshotSource {
     }
 
     private void writeTo(OutputStream out) throws IOException {
-      StateCalls.guarded(
-          () -> {
-            SessionSnapshot.write(protocolState, out, state::writeTo);
-            return out;
-          });
+      StateCalls.guarded(() -> {
+        SessionSnapshot.write(protocolState, out, state::writeTo);
+        return out;
+      });
     }
 
     @Override

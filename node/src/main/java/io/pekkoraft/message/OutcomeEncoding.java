@@ -60,10 +60,8 @@ public final class OutcomeEncoding {
       return new MembershipOutcome.Unknown(unknown.reason());
     }
     return Refusal.ofChange(outcome)
-        .orElseGet(
-            () ->
-                new MembershipOutcome.Refused(
-                    MembershipOutcome.Refusal.NOT_ASKED, explain(outcome)));
+        .orElseGet(() ->
+            new MembershipOutcome.Refused(MembershipOutcome.Refusal.NOT_ASKED, explain(outcome)));
   }
 
   private static String explain(Outcome refusal) {

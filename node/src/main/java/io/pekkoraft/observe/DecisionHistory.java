@@ -52,12 +52,10 @@ public final class DecisionHistory {
   private List<Change> list(Map<String, Seen> all) {
     long now = monotonicNanos.getAsLong();
     return all.entrySet().stream()
-        .map(
-            entry -> {
-              Seen seen = entry.getValue();
-              return new Change(
-                  Duration.ofNanos(now - seen.atNanos()), seen.times(), entry.getKey());
-            })
+        .map(entry -> {
+          Seen seen = entry.getValue();
+          return new Change(Duration.ofNanos(now - seen.atNanos()), seen.times(), entry.getKey());
+        })
         .toList();
   }
 }

@@ -23,10 +23,9 @@ public final class GroupNames {
    */
   public static boolean matches(List<String> patterns, String group) {
     return patterns.stream()
-        .anyMatch(
-            pattern ->
-                pattern.endsWith("*")
-                    ? group.startsWith(pattern.substring(0, pattern.length() - 1))
-                    : group.equals(pattern));
+        .anyMatch(pattern ->
+            pattern.endsWith("*")
+                ? group.startsWith(pattern.substring(0, pattern.length() - 1))
+                : group.equals(pattern));
   }
 }

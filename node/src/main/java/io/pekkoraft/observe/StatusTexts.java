@@ -29,12 +29,11 @@ public final class StatusTexts {
     Stream<String> others =
         status.progress().stream()
             .filter(progress -> !progress.member().equals(status.node()))
-            .map(
-                progress ->
-                    progress.member()
-                        + " "
-                        + describeProgress(progress, status.lag(progress.member()).isPresent())
-                        + heldBackVersion(status, progress));
+            .map(progress ->
+                progress.member()
+                    + " "
+                    + describeProgress(progress, status.lag(progress.member()).isPresent())
+                    + heldBackVersion(status, progress));
     return Stream.concat(others, unusedVersion(status)).toList();
   }
 

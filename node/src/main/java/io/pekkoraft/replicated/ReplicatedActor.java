@@ -71,11 +71,10 @@ public final class ReplicatedActor {
    */
   public static <S> Behavior<ReplicatedRequest<S>> createUnordered(ReplicatedRef<S> ref) {
     Objects.requireNonNull(ref, "ref");
-    return Behaviors.receiveMessage(
-        request -> {
-          request.send(ref, () -> {});
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(request -> {
+      request.send(ref, () -> {});
+      return Behaviors.same();
+    });
   }
 
   private enum Ended implements DeadLetterSuppression, NoSerializationVerificationNeeded {

@@ -118,13 +118,12 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     Objects.requireNonNull(consistency, "consistency");
     return client
         .read(query, consistency, timeout)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof ReadOutcome.Answered answered) {
-                return this.<R>reply(type, answered.answer(), Outcome.Rejected::new);
-              }
-              throw failure(type, ((ReadOutcome.Refused) outcome).why());
-            });
+        .thenApply(outcome -> {
+          if (outcome instanceof ReadOutcome.Answered answered) {
+            return this.<R>reply(type, answered.answer(), Outcome.Rejected::new);
+          }
+          throw failure(type, ((ReadOutcome.Refused) outcome).why());
+        });
   }
 
   /**

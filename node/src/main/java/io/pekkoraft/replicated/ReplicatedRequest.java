@@ -153,17 +153,16 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
       reply = CompletableFuture.failedFuture(unexpected);
     }
     var unused =
-        reply.whenComplete(
-            (value, thrown) -> {
-              try {
-                replyTo.tell(
-                    thrown == null
-                        ? StatusReply.success(value)
-                        : StatusReply.error(asFailure(ref, thrown)));
-              } finally {
-                ended.run();
-              }
-            });
+        reply.whenComplete((value, thrown) -> {
+          try {
+            replyTo.tell(
+                thrown == null
+                    ? StatusReply.success(value)
+                    : StatusReply.error(asFailure(ref, thrown)));
+          } finally {
+            ended.run();
+          }
+        });
   }
 
   /** Replies with an error, without sending this request to the group. */

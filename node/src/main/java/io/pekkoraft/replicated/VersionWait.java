@@ -39,18 +39,17 @@ final class VersionWait {
     return client
         .readUntil(
             RequestLayout.versionCheck(needed), answer -> !ReplyLayout.isRefused(answer), timeout)
-        .thenCompose(
-            outcome -> {
-              if (outcome instanceof ReadOutcome.Refused refused) {
-                return CompletableFuture.completedFuture(refused.why());
-              }
-              byte[] answer = ((ReadOutcome.Answered) outcome).answer();
-              if (ReplyLayout.isRefused(answer)) {
-                return CompletableFuture.completedFuture(
-                    new Outcome.Rejected(ReplyLayout.text(answer)));
-              }
-              seen.accumulateAndGet(needed, Math::max);
-              return send.apply(timeout.minusNanos(clock.getAsLong() - startNanos));
-            });
+        .thenCompose(outcome -> {
+          if (outcome instanceof ReadOutcome.Refused refused) {
+            return CompletableFuture.completedFuture(refused.why());
+          }
+          byte[] answer = ((ReadOutcome.Answered) outcome).answer();
+          if (ReplyLayout.isRefused(answer)) {
+            return CompletableFuture.completedFuture(
+                new Outcome.Rejected(ReplyLayout.text(answer)));
+          }
+          seen.accumulateAndGet(needed, Math::max);
+          return send.apply(timeout.minusNanos(clock.getAsLong() - startNanos));
+        });
   }
 }

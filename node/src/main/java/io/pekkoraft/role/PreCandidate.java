@@ -181,9 +181,8 @@ public final class PreCandidate extends Role {
     Map<NodeId, VoteVerdict> explained = new TreeMap<>(refused);
     explained
         .entrySet()
-        .removeIf(
-            it ->
-                it.getValue() == VoteVerdict.HOLD_OFF && subsystems.copy.isOtherCopy(it.getKey()));
+        .removeIf(it ->
+            it.getValue() == VoteVerdict.HOLD_OFF && subsystems.copy.isOtherCopy(it.getKey()));
     return "an election needs a majority of the voters, and so far "
         + granted
         + " would vote for this member"

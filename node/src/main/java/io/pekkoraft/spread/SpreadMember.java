@@ -62,14 +62,13 @@ final class SpreadMember implements NodeObserver {
   /** Asks the member which followers could take over. This does not wake a sleeping member. */
   void askForSuccessors(Duration steadyFor, Consumer<List<NodeId>> then) {
     actor.tell(
-        new NodeCommand.GetFitFollowers(
-            fitNanos -> {
-              successors =
-                  candidates.stream()
-                      .filter(id -> fitNanos.getOrDefault(id, 0L) >= steadyFor.toNanos())
-                      .toList();
-              then.accept(successors);
-            }));
+        new NodeCommand.GetFitFollowers(fitNanos -> {
+          successors =
+              candidates.stream()
+                  .filter(id -> fitNanos.getOrDefault(id, 0L) >= steadyFor.toNanos())
+                  .toList();
+          then.accept(successors);
+        }));
   }
 
   void transfer(NodeId to, long deadlineNanos, Consumer<TransferOutcome> replyTo) {

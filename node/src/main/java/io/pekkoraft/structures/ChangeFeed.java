@@ -92,19 +92,15 @@ final class ChangeFeed {
             : ReadConsistency.lease(); // a polled index may be from an earlier epoch
     return structures
         .ask(query, consistency, READ_TIMEOUT)
-        .thenCompose(
-            result -> {
-              if (result instanceof TypedOutcome.Answered) {
-                return CompletableFuture.completedFuture(result);
-              }
-              return structures
-                  .pause(POLL)
-                  .thenCompose(
-                      passed ->
-                          passed
-                              ? CompletableFuture.completedFuture(result)
-                              : new CompletableFuture<>());
-            });
+        .thenCompose(result -> {
+          if (result instanceof TypedOutcome.Answered) {
+            return CompletableFuture.completedFuture(result);
+          }
+          return structures
+              .pause(POLL)
+              .thenCompose(passed ->
+                  passed ? CompletableFuture.completedFuture(result) : new CompletableFuture<>());
+        });
   }
 
   /**
@@ -127,14 +123,12 @@ final class ChangeFeed {
     var unused =
         structures
             .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), patience)
-            .thenAccept(
-                result -> {
-                  boolean standsStill =
-                      origin.isHere() ? changes.applied() == applied : hasPollFailed;
-                  if (isMemberFailure(result) || (isTimeout(result) && standsStill)) {
-                    lease.end();
-                  }
-                });
+            .thenAccept(result -> {
+              boolean standsStill = origin.isHere() ? changes.applied() == applied : hasPollFailed;
+              if (isMemberFailure(result) || (isTimeout(result) && standsStill)) {
+                lease.end();
+              }
+            });
   }
 
   private static boolean isMemberFailure(TypedOutcome<Answer> result) {
@@ -168,14 +162,13 @@ final class ChangeFeed {
     var unused =
         structures
             .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), READ_TIMEOUT)
-            .thenAccept(
-                result -> {
-                  hasPollFailed = isMemberFailure(result) || isTimeout(result);
-                  if (result instanceof TypedOutcome.Answered<Answer> done) {
-                    polled(done.answer().numbers().get(0));
-                  }
-                  structures.schedule(POLL, this::poll);
-                });
+            .thenAccept(result -> {
+              hasPollFailed = isMemberFailure(result) || isTimeout(result);
+              if (result instanceof TypedOutcome.Answered<Answer> done) {
+                polled(done.answer().numbers().get(0));
+              }
+              structures.schedule(POLL, this::poll);
+            });
   }
 
   /**

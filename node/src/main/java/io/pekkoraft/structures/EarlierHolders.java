@@ -101,11 +101,10 @@ public final class EarlierHolders {
     return group
         .inEpoch(wanted.epoch)
         .read(BOTH, ReadConsistency.linearizable(), timeout)
-        .thenCompose(
-            outcome ->
-                outcome instanceof ReadOutcome.Answered answered
-                    ? decide(group, wanted, Layout.answer(answered.answer()).items(), timeout)
-                    : now(((ReadOutcome.Refused) outcome).why()));
+        .thenCompose(outcome ->
+            outcome instanceof ReadOutcome.Answered answered
+                ? decide(group, wanted, Layout.answer(answered.answer()).items(), timeout)
+                : now(((ReadOutcome.Refused) outcome).why()));
   }
 
   private CompletionStage<Optional<Outcome>> decide(
@@ -123,24 +122,23 @@ public final class EarlierHolders {
     return group
         .inEpoch(wanted.epoch)
         .propose(update(stored.revision(), next, beginsWait), timeout)
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof Outcome.Committed committed)) {
-                return now(outcome);
-              }
-              Answer answer = Layout.answer(committed.result());
-              if (answer.status() == Answer.Status.NOT_MET) {
-                return read(group, wanted, timeout); // another process was first
-              }
-              if (answer.status() == Answer.Status.REFUSED) { // locks work in a full store too
-                return now(
-                    beginsWait ? new Outcome.Rejected(answer.reason()) : waits ? MAY_REMAIN : null);
-              }
-              if (beginsWait) {
-                LOG.warn("for {}, {}", Duration.ofNanos(next.waitNanos()), MAY_REMAIN.reason());
-              }
-              return verdict(next, waits || beginsWait);
-            });
+        .thenCompose(outcome -> {
+          if (!(outcome instanceof Outcome.Committed committed)) {
+            return now(outcome);
+          }
+          Answer answer = Layout.answer(committed.result());
+          if (answer.status() == Answer.Status.NOT_MET) {
+            return read(group, wanted, timeout); // another process was first
+          }
+          if (answer.status() == Answer.Status.REFUSED) { // locks work in a full store too
+            return now(
+                beginsWait ? new Outcome.Rejected(answer.reason()) : waits ? MAY_REMAIN : null);
+          }
+          if (beginsWait) {
+            LOG.warn("for {}, {}", Duration.ofNanos(next.waitNanos()), MAY_REMAIN.reason());
+          }
+          return verdict(next, waits || beginsWait);
+        });
   }
 
   private static byte[] update(long revision, Use next, boolean beginsWait) {

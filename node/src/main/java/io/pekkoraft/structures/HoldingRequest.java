@@ -77,20 +77,16 @@ final class HoldingRequest {
     var unused =
         holding
             .begin()
-            .thenCompose(
-                isHeld ->
-                    isHeld
-                        ? awaitEarlierHolders(holding)
-                        : CompletableFuture.completedFuture(false))
-            .thenAccept(
-                isHeld -> {
-                  if (!isHeld) {
-                    refuse(otherwise);
-                  }
-                  if (!outcome.complete(new TypedOutcome.Answered<>(index, holding))) {
-                    holding.abandon();
-                  }
-                });
+            .thenCompose(isHeld ->
+                isHeld ? awaitEarlierHolders(holding) : CompletableFuture.completedFuture(false))
+            .thenAccept(isHeld -> {
+              if (!isHeld) {
+                refuse(otherwise);
+              }
+              if (!outcome.complete(new TypedOutcome.Answered<>(index, holding))) {
+                holding.abandon();
+              }
+            });
   }
 
   /** The stage yields false if the request ends or the holding is lost before the wait is over. */
@@ -108,15 +104,14 @@ final class HoldingRequest {
     var unused =
         structures
             .objectionToGrant(holding.epoch())
-            .thenAccept(
-                objection -> {
-                  if (objection.isEmpty() || !holding.isHeld()) {
-                    mayHold.complete(holding.isHeld());
-                  } else {
-                    structures.schedule(
-                        ASK_AGAIN_AFTER, () -> askAboutEarlierHolders(holding, mayHold));
-                  }
-                });
+            .thenAccept(objection -> {
+              if (objection.isEmpty() || !holding.isHeld()) {
+                mayHold.complete(holding.isHeld());
+              } else {
+                structures.schedule(
+                    ASK_AGAIN_AFTER, () -> askAboutEarlierHolders(holding, mayHold));
+              }
+            });
   }
 
   /** Proposes the command that acquires the lock or key, unless the request has ended. */
@@ -149,11 +144,10 @@ final class HoldingRequest {
   /** Runs a task when the request has ended without a holding. */
   void whenRefused(Runnable task) {
     var unused =
-        outcome.thenAccept(
-            result -> {
-              if (result instanceof TypedOutcome.Unanswered) {
-                task.run();
-              }
-            });
+        outcome.thenAccept(result -> {
+          if (result instanceof TypedOutcome.Unanswered) {
+            task.run();
+          }
+        });
   }
 }

@@ -50,36 +50,35 @@ public final class Layout {
   private Layout() {}
 
   public static byte[] command(Command command) {
-    return frame(
-        output -> {
-          if (command instanceof Update update) {
-            output.writeByte(UPDATE);
-            writeList(output, "conditions", update.conditions(), Layout::write);
-            writeList(output, "changes", update.changes(), Layout::write);
-          } else if (command instanceof Acquire acquire) {
-            output.writeByte(ACQUIRE);
-            writeName(output, acquire.name());
-            writeName(output, acquire.owner());
-            Fields.writeCount(output, "permits", acquire.permits(), Integer.MAX_VALUE);
-            Fields.writeCounter(output, "time to live", acquire.timeToLiveNanos());
-            Fields.writeCounter(output, "wait", acquire.waitNanos());
-            Fields.writeCounter(output, "time of day", acquire.proposedMicros());
-          } else if (command instanceof Renew renew) {
-            output.writeByte(RENEW);
-            writeName(output, renew.name());
-            writeName(output, renew.owner());
-            Fields.writeCounter(output, "time to live", renew.timeToLiveNanos());
-          } else {
-            Release release = (Release) command;
-            output.writeByte(release.token() == 0 ? RELEASE : RELEASE_GRANT);
-            writeName(output, release.name());
-            writeName(output, release.owner());
-            Fields.writeBoolean(output, release.ofSession());
-            if (release.token() != 0) {
-              Fields.writeCounter(output, "token", release.token());
-            }
-          }
-        });
+    return frame(output -> {
+      if (command instanceof Update update) {
+        output.writeByte(UPDATE);
+        writeList(output, "conditions", update.conditions(), Layout::write);
+        writeList(output, "changes", update.changes(), Layout::write);
+      } else if (command instanceof Acquire acquire) {
+        output.writeByte(ACQUIRE);
+        writeName(output, acquire.name());
+        writeName(output, acquire.owner());
+        Fields.writeCount(output, "permits", acquire.permits(), Integer.MAX_VALUE);
+        Fields.writeCounter(output, "time to live", acquire.timeToLiveNanos());
+        Fields.writeCounter(output, "wait", acquire.waitNanos());
+        Fields.writeCounter(output, "time of day", acquire.proposedMicros());
+      } else if (command instanceof Renew renew) {
+        output.writeByte(RENEW);
+        writeName(output, renew.name());
+        writeName(output, renew.owner());
+        Fields.writeCounter(output, "time to live", renew.timeToLiveNanos());
+      } else {
+        Release release = (Release) command;
+        output.writeByte(release.token() == 0 ? RELEASE : RELEASE_GRANT);
+        writeName(output, release.name());
+        writeName(output, release.owner());
+        Fields.writeBoolean(output, release.ofSession());
+        if (release.token() != 0) {
+          Fields.writeCounter(output, "token", release.token());
+        }
+      }
+    });
   }
 
   /**
@@ -205,14 +204,13 @@ public final class Layout {
   }
 
   public static byte[] query(Query query) {
-    return frame(
-        output -> {
-          output.writeByte(QUERY);
-          write(output, query.kind());
-          writeText(output, query.text());
-          writeText(output, query.after());
-          Fields.writeCounter(output, "number", query.number());
-        });
+    return frame(output -> {
+      output.writeByte(QUERY);
+      write(output, query.kind());
+      writeText(output, query.text());
+      writeText(output, query.after());
+      Fields.writeCounter(output, "number", query.number());
+    });
   }
 
   static Query query(byte[] bytes) {
@@ -230,16 +228,15 @@ public final class Layout {
   }
 
   public static byte[] answer(Answer answer) {
-    return frame(
-        output -> {
-          output.writeByte(ANSWER);
-          write(output, answer.status());
-          output.writeVarInt(answer.numbers().size(), true);
-          answer.numbers().forEach(output::writeLong);
-          output.writeVarInt(answer.items().size(), true);
-          answer.items().forEach(item -> write(output, item));
-          Fields.writeReason(output, answer.reason());
-        });
+    return frame(output -> {
+      output.writeByte(ANSWER);
+      write(output, answer.status());
+      output.writeVarInt(answer.numbers().size(), true);
+      answer.numbers().forEach(output::writeLong);
+      output.writeVarInt(answer.items().size(), true);
+      answer.items().forEach(item -> write(output, item));
+      Fields.writeReason(output, answer.reason());
+    });
   }
 
   public static Answer answer(byte[] bytes) {

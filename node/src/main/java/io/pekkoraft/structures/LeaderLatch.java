@@ -110,11 +110,10 @@ public final class LeaderLatch implements AutoCloseable {
       won.whenReleased(() -> structures.schedule(PAUSE, this::joinQueue));
       var unused =
           won.lost()
-              .thenRun(
-                  () -> {
-                    tell("lost", listener::lost);
-                    joinQueue();
-                  });
+              .thenRun(() -> {
+                tell("lost", listener::lost);
+                joinQueue();
+              });
     } else {
       resign(won);
     }

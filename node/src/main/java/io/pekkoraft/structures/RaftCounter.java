@@ -96,11 +96,10 @@ public final class RaftCounter {
         .ifAbsent(name)
         .put(name, value)
         .commit(timeout)
-        .thenCompose(
-            result ->
-                result instanceof TypedOutcome.Answered<Boolean> done && !done.answer()
-                    ? replace(0, value, structures.until(deadlineNanos))
-                    : CompletableFuture.completedFuture(result));
+        .thenCompose(result ->
+            result instanceof TypedOutcome.Answered<Boolean> done && !done.answer()
+                ? replace(0, value, structures.until(deadlineNanos))
+                : CompletableFuture.completedFuture(result));
   }
 
   private CompletionStage<TypedOutcome<Boolean>> replace(

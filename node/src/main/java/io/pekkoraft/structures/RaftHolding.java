@@ -68,11 +68,10 @@ public final class RaftHolding {
   CompletionStage<Boolean> begin() {
     return lease
         .keep(this, this::lose, structures.timeToLive())
-        .thenApply(
-            isKept -> {
-              whenOver(() -> lease.remove(this));
-              return isKept;
-            });
+        .thenApply(isKept -> {
+          whenOver(() -> lease.remove(this));
+          return isKept;
+        });
   }
 
   long epoch() {
@@ -127,11 +126,10 @@ public final class RaftHolding {
    */
   CompletableFuture<?> revoke(CompletableFuture<?> patience, CompletableFuture<?> grace) {
     return CompletableFuture.anyOf(work, patience)
-        .thenCompose(
-            any -> {
-              lose();
-              return vacated();
-            })
+        .thenCompose(any -> {
+          lose();
+          return vacated();
+        })
         .thenCompose(vacated -> CompletableFuture.anyOf(releaseCalled, grace))
         .thenRun(this::abandon);
   }
@@ -214,19 +212,18 @@ public final class RaftHolding {
     CompletionStage<TypedOutcome<Done>> released =
         lease
             .propose(Layout.command(release), timeout)
-            .thenCompose(
-                outcome -> {
-                  if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // its end freed the grant
-                    return CompletableFuture.completedFuture(
-                        new TypedOutcome.Answered<>(0, Done.done()));
-                  }
-                  if (!(outcome instanceof Outcome.Committed)) {
-                    lease.giveBack(release);
-                  }
-                  return sequel
-                      .after(structures.result(outcome), deadlineNanos)
-                      .thenApply(last -> last.map(answer -> Done.done()));
-                });
+            .thenCompose(outcome -> {
+              if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // its end freed the grant
+                return CompletableFuture.completedFuture(
+                    new TypedOutcome.Answered<>(0, Done.done()));
+              }
+              if (!(outcome instanceof Outcome.Committed)) {
+                lease.giveBack(release);
+              }
+              return sequel
+                  .after(structures.result(outcome), deadlineNanos)
+                  .thenApply(last -> last.map(answer -> Done.done()));
+            });
     releaseCalled.complete(Done.done());
     return released.toCompletableFuture().copy(); // cancelling the original would skip the retry
   }

@@ -155,10 +155,8 @@ public final class RaftLock {
   public CompletionStage<TypedOutcome<List<String>>> owners(Duration timeout) {
     return structures
         .ask(new Query(Query.Kind.LOCK, name, "", 0), timeout)
-        .thenApply(
-            result ->
-                RaftStructures.map(
-                    result, answer -> answer.items().stream().map(Item::key).toList()));
+        .thenApply(result ->
+            RaftStructures.map(result, answer -> answer.items().stream().map(Item::key).toList()));
   }
 
   private final class Acquisition {
@@ -244,21 +242,19 @@ public final class RaftLock {
       var unused =
           lease
               .keep(this, () -> request.reject(SESSION_ENDED), structures.timeToLive())
-              .thenAccept(
-                  isKept -> {
-                    if (!isKept) {
-                      request.reject(SESSION_ENDED);
-                    }
-                    follow(turn, lease);
-                  });
+              .thenAccept(isKept -> {
+                if (!isKept) {
+                  request.reject(SESSION_ENDED);
+                }
+                follow(turn, lease);
+              });
     }
 
     private void follow(ReadLoop turn, SessionLease lease) {
-      request.whenOver(
-          () -> {
-            turn.end();
-            lease.remove(this);
-          });
+      request.whenOver(() -> {
+        turn.end();
+        lease.remove(this);
+      });
       giveBackIfRefused(lease);
       structures.follow(turn, Changes.lock(name));
     }
@@ -266,21 +262,20 @@ public final class RaftLock {
     private CompletionStage<Boolean> look(SessionLease lease, long session, long notBefore) {
       return structures
           .look(new Query(Query.Kind.LOCK, name, owner, session), notBefore)
-          .thenApply(
-              looked -> {
-                if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
-                  return true;
-                }
-                if (request.isDecided()) {
-                  return false; // granting it a second time would release the caller's lock
-                }
-                if (done.answer().status() == Status.HELD) {
-                  held(lease, done);
-                } else if (done.answer().status() == Status.FREE) {
-                  leftQueue(lease, done.index());
-                }
-                return false;
-              });
+          .thenApply(looked -> {
+            if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
+              return true;
+            }
+            if (request.isDecided()) {
+              return false; // granting it a second time would release the caller's lock
+            }
+            if (done.answer().status() == Status.HELD) {
+              held(lease, done);
+            } else if (done.answer().status() == Status.FREE) {
+              leftQueue(lease, done.index());
+            }
+            return false;
+          });
     }
 
     /**

@@ -230,12 +230,11 @@ public final class RaftMap<V> {
     Step<V> step = step().condition(before.key(), Condition.Test.REVISION, before.revision(), null);
     return (value == null ? step.remove(before.key()) : step.put(before.key(), value))
         .ask(structures.until(deadlineNanos))
-        .thenCompose(
-            result ->
-                result instanceof TypedOutcome.Answered<Answer> done
-                        && done.answer().status() == Status.NOT_MET
-                    ? update(RaftStructures.map(done, this::firstEntry), change, deadlineNanos)
-                    : CompletableFuture.completedFuture(written(result, before.key(), value)));
+        .thenCompose(result ->
+            result instanceof TypedOutcome.Answered<Answer> done
+                    && done.answer().status() == Status.NOT_MET
+                ? update(RaftStructures.map(done, this::firstEntry), change, deadlineNanos)
+                : CompletableFuture.completedFuture(written(result, before.key(), value)));
   }
 
   /**
@@ -317,14 +316,13 @@ public final class RaftMap<V> {
     long before = structures.epoch();
     return structures
         .ask(query, timeout)
-        .thenCompose(
-            result -> {
-              long epoch = structures.epoch();
-              return before != 0 && before != epoch
-                  ? entries(query, structures.until(deadlineNanos), deadlineNanos)
-                  : CompletableFuture.completedFuture(
-                      RaftStructures.map(result, answer -> entries(answer, epoch)));
-            });
+        .thenCompose(result -> {
+          long epoch = structures.epoch();
+          return before != 0 && before != epoch
+              ? entries(query, structures.until(deadlineNanos), deadlineNanos)
+              : CompletableFuture.completedFuture(
+                  RaftStructures.map(result, answer -> entries(answer, epoch)));
+        });
   }
 
   private Entries<V> entries(Answer answer, long epoch) {
@@ -630,11 +628,10 @@ public final class RaftMap<V> {
     private Update command() {
       Set<String> tested = new Update(conditions, changes).testedKeys();
       List<Change> sent = new ArrayList<>(changes);
-      sent.replaceAll(
-          put ->
-              permanent.contains(put.key()) && tested.contains(put.key())
-                  ? new Change(put.kind(), put.key(), put.value(), 0, LONGEST.toNanos(), false)
-                  : put);
+      sent.replaceAll(put ->
+          permanent.contains(put.key()) && tested.contains(put.key())
+              ? new Change(put.kind(), put.key(), put.value(), 0, LONGEST.toNanos(), false)
+              : put);
       return new Update(List.copyOf(conditions), List.copyOf(sent));
     }
   }

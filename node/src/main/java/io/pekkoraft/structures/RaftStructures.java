@@ -253,10 +253,9 @@ public final class RaftStructures implements AutoCloseable {
     // Ending the session also releases grants whose replies have not arrived yet.
     return holdings
         .revokeAll(patience, grace)
-        .thenCompose(
-            stopped ->
-                Deadlines.complete(
-                    system, endSession().toCompletableFuture().copy(), confirmation, () -> false));
+        .thenCompose(stopped ->
+            Deadlines.complete(
+                system, endSession().toCompletableFuture().copy(), confirmation, () -> false));
   }
 
   // --- internal support for the structures
@@ -353,19 +352,18 @@ public final class RaftStructures implements AutoCloseable {
     }
     long deadlineNanos = deadlineNanos(timeout);
     return retry(ResultType.COMMAND, until(deadlineNanos), left -> present.propose(bytes, left))
-        .thenCompose(
-            outcome -> {
-              if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
-                return CompletableFuture.completedFuture(new Proposal(present, outcome));
-              }
-              SessionLease next = lease();
-              if (isClosed() || isUnwanted.getAsBoolean()) {
-                return CompletableFuture.completedFuture(
-                    new Proposal(present, isClosed() ? CLOSED : UNWANTED));
-              }
-              return next.propose(bytes, until(deadlineNanos))
-                  .thenApply(last -> new Proposal(next, last));
-            });
+        .thenCompose(outcome -> {
+          if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+            return CompletableFuture.completedFuture(new Proposal(present, outcome));
+          }
+          SessionLease next = lease();
+          if (isClosed() || isUnwanted.getAsBoolean()) {
+            return CompletableFuture.completedFuture(
+                new Proposal(present, isClosed() ? CLOSED : UNWANTED));
+          }
+          return next.propose(bytes, until(deadlineNanos))
+              .thenApply(last -> new Proposal(next, last));
+        });
   }
 
   /** Retries until there is a leader, unless the client is closed or the member was stopped. */
@@ -446,11 +444,10 @@ public final class RaftStructures implements AutoCloseable {
             ResultType.READ,
             Duration.ofNanos(nanos(timeout)),
             left -> read(bytes, consistency, left))
-        .thenApply(
-            outcome ->
-                outcome instanceof ReadOutcome.Answered answered
-                    ? result(answered.index(), answered.answer())
-                    : new TypedOutcome.Unanswered<>(((ReadOutcome.Refused) outcome).why()));
+        .thenApply(outcome ->
+            outcome instanceof ReadOutcome.Answered answered
+                ? result(answered.index(), answered.answer())
+                : new TypedOutcome.Unanswered<>(((ReadOutcome.Refused) outcome).why()));
   }
 
   private CompletionStage<ReadOutcome> read(

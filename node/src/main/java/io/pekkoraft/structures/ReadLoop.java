@@ -59,24 +59,22 @@ final class ReadLoop {
     }
     var unused =
         read.get()
-            .whenComplete(
-                (again, failure) -> {
-                  if (failure != null) {
-                    LOG.error("a watcher has failed and receives no more changes", failure);
-                    end();
-                  }
-                })
-            .thenAccept(
-                again -> {
-                  boolean isNeeded;
-                  synchronized (this) {
-                    isReading = false;
-                    isNeeded = again || isWoken;
-                  }
-                  if (isNeeded) {
-                    wake();
-                  }
-                });
+            .whenComplete((again, failure) -> {
+              if (failure != null) {
+                LOG.error("a watcher has failed and receives no more changes", failure);
+                end();
+              }
+            })
+            .thenAccept(again -> {
+              boolean isNeeded;
+              synchronized (this) {
+                isReading = false;
+                isNeeded = again || isWoken;
+              }
+              if (isNeeded) {
+                wake();
+              }
+            });
   }
 
   synchronized void end() {

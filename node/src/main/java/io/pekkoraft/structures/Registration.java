@@ -54,14 +54,13 @@ final class Registration {
     request.whenOver(() -> forgetUnless(isHeld));
     var unused =
         put(0)
-            .thenAccept(
-                isTaken -> {
-                  if (isTaken) {
-                    ReadLoop turn = new ReadLoop(this::putIfFree);
-                    request.whenOver(turn::end);
-                    structures.follow(turn, key);
-                  }
-                });
+            .thenAccept(isTaken -> {
+              if (isTaken) {
+                ReadLoop turn = new ReadLoop(this::putIfFree);
+                request.whenOver(turn::end);
+                structures.follow(turn, key);
+              }
+            });
     return stage;
   }
 
@@ -119,15 +118,14 @@ final class Registration {
     }
     return structures
         .objectionToGrant(proposal.lease().epoch())
-        .thenApply(
-            objection -> {
-              if (objection.filter(EarlierHolders.MAY_REMAIN::equals).isEmpty()) {
-                return answered(proposal);
-              }
-              proposal.lease().giveBack(removal(done.index()));
-              awaitTurn(proposal.lease(), done.index());
-              return true;
-            });
+        .thenApply(objection -> {
+          if (objection.filter(EarlierHolders.MAY_REMAIN::equals).isEmpty()) {
+            return answered(proposal);
+          }
+          proposal.lease().giveBack(removal(done.index()));
+          awaitTurn(proposal.lease(), done.index());
+          return true;
+        });
   }
 
   private boolean answered(RaftStructures.Proposal proposal) {
@@ -159,21 +157,20 @@ final class Registration {
   /** The returned stage yields true if the key must be read again immediately. */
   private CompletionStage<Boolean> putIfFree() {
     return look(takenIndex)
-        .thenCompose(
-            looked -> {
-              if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
-                return CompletableFuture.completedFuture(true);
-              }
-              List<Long> numbers = done.answer().numbers(); // empty if an older release answered
-              long holder = numbers.isEmpty() ? 0 : numbers.get(0);
-              if (holder == 0 || isOwnSession(holder)) {
-                return put(revision(done));
-              }
-              atDeadline =
-                  new Outcome.Rejected(
-                      "another process has registered this key, and has not released it in time");
-              return CompletableFuture.completedFuture(false);
-            });
+        .thenCompose(looked -> {
+          if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
+            return CompletableFuture.completedFuture(true);
+          }
+          List<Long> numbers = done.answer().numbers(); // empty if an older release answered
+          long holder = numbers.isEmpty() ? 0 : numbers.get(0);
+          if (holder == 0 || isOwnSession(holder)) {
+            return put(revision(done));
+          }
+          atDeadline =
+              new Outcome.Rejected(
+                  "another process has registered this key, and has not released it in time");
+          return CompletableFuture.completedFuture(false);
+        });
   }
 
   /** Also compares the epoch, because a later epoch may reuse a session id. */
@@ -219,13 +216,12 @@ final class Registration {
     return structures
         .ask(new Query(Query.Kind.ENTRY, key, "", 0), structures.until(deadline))
         .thenCompose(read -> removeIfOwn(lease, read, deadline))
-        .thenCompose(
-            removed -> {
-              if (!removed.isAnswered() && !lease.isOver()) {
-                structures.schedule(HoldingRequest.ASK_AGAIN_AFTER, holding::abandon);
-              }
-              return removeIfUpdated(lease, holding, removed, deadline);
-            });
+        .thenCompose(removed -> {
+          if (!removed.isAnswered() && !lease.isOver()) {
+            structures.schedule(HoldingRequest.ASK_AGAIN_AFTER, holding::abandon);
+          }
+          return removeIfUpdated(lease, holding, removed, deadline);
+        });
   }
 
   /** A newer registration in this process has the same session, and must keep its key. */
@@ -244,16 +240,15 @@ final class Registration {
   /** The returned stage yields true if the key must be read again immediately. */
   private CompletionStage<Boolean> loseIfChanged(RaftHolding holding) {
     return look(holding.token())
-        .thenApply(
-            looked -> {
-              if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
-                return true;
-              }
-              if (revision(done) != holding.token()) {
-                holding.lose();
-              }
-              return false;
-            });
+        .thenApply(looked -> {
+          if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
+            return true;
+          }
+          if (revision(done) != holding.token()) {
+            holding.lose();
+          }
+          return false;
+        });
   }
 
   private CompletionStage<TypedOutcome<Answer>> look(long notBefore) {

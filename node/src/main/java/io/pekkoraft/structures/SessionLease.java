@@ -102,15 +102,14 @@ final class SessionLease {
     AtomicLong sentNanos = new AtomicLong(time.monotonicNanos());
     return session
         .propose(command, timeout, () -> sentNanos.set(time.monotonicNanos()))
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Committed) {
-                prove(sentNanos.get());
-              } else if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
-                end();
-              }
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Committed) {
+            prove(sentNanos.get());
+          } else if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+            end();
+          }
+          return outcome;
+        });
   }
 
   /**
@@ -122,12 +121,11 @@ final class SessionLease {
   void giveBack(Command release) {
     var unused =
         propose(Layout.command(release), timeToLive)
-            .thenAccept(
-                outcome -> {
-                  if (!(outcome instanceof Outcome.Committed) && !isOver) {
-                    schedule(timeToLive.dividedBy(KEEP_ALIVES), () -> giveBack(release));
-                  }
-                });
+            .thenAccept(outcome -> {
+              if (!(outcome instanceof Outcome.Committed) && !isOver) {
+                schedule(timeToLive.dividedBy(KEEP_ALIVES), () -> giveBack(release));
+              }
+            });
   }
 
   /**

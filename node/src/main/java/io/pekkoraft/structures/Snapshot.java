@@ -129,11 +129,10 @@ record Snapshot(Entries entries, Claims claims, long changed) {
   private static void write(DataOutputStream out, byte type, Consumer<Output> fields)
       throws IOException {
     byte[] frame =
-        Layout.frame(
-            output -> {
-              output.writeByte(type);
-              fields.accept(output);
-            });
+        Layout.frame(output -> {
+          output.writeByte(type);
+          fields.accept(output);
+        });
     out.writeInt(frame.length);
     out.write(frame);
   }

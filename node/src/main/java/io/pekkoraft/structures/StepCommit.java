@@ -48,19 +48,17 @@ final class StepCommit<V> {
   private CompletionStage<TypedOutcome<Boolean>> send(List<Condition> sent, Duration timeout) {
     return structures
         .ask(new Update(sent, step.changes()), timeout)
-        .thenCompose(
-            result -> {
-              TypedOutcome<Boolean> outcome = result.map(answer -> answer.status() == Status.DONE);
-              if (!result.isAnswered() || outcome.answer()) {
-                return completedFuture(outcome);
-              }
-              return withStoredBytes(sent, result.answer().items())
-                  .thenCompose(
-                      next ->
-                          differ(sent, next)
-                              ? send(next, structures.until(deadlineNanos))
-                              : completedFuture(outcome));
-            });
+        .thenCompose(result -> {
+          TypedOutcome<Boolean> outcome = result.map(answer -> answer.status() == Status.DONE);
+          if (!result.isAnswered() || outcome.answer()) {
+            return completedFuture(outcome);
+          }
+          return withStoredBytes(sent, result.answer().items())
+              .thenCompose(next ->
+                  differ(sent, next)
+                      ? send(next, structures.until(deadlineNanos))
+                      : completedFuture(outcome));
+        });
   }
 
   /**
@@ -74,11 +72,10 @@ final class StepCommit<V> {
       int at = i;
       if (sent.get(at).test() == Condition.Test.VALUE) {
         stage =
-            stage.thenCompose(
-                next ->
-                    next.isEmpty()
-                        ? completedFuture(next)
-                        : withValue(tested.get(at)).thenApply(item -> replace(next, at, item)));
+            stage.thenCompose(next ->
+                next.isEmpty()
+                    ? completedFuture(next)
+                    : withValue(tested.get(at)).thenApply(item -> replace(next, at, item)));
       }
     }
     return stage;

@@ -93,17 +93,16 @@ final class StructuresShutdown implements Extension {
               Boolean::logicalAnd);
     }
     return Deadlines.complete(system, all, tenth.multipliedBy(WORK + CONFIRMATION), () -> false)
-        .thenApply(
-            areFreed -> {
-              if (!areFreed) {
-                LOG.warn(
-                    "Locks or registered keys of this process may stay taken for their time to"
-                        + " live: the group did not answer, or a holder did not stop in time. Work"
-                        + " under a lock should stop when RaftHolding.lost() completes. To give it"
-                        + " more time, raise pekko.coordinated-shutdown.phases.{}.timeout.",
-                    PHASE);
-              }
-              return Done.done();
-            });
+        .thenApply(areFreed -> {
+          if (!areFreed) {
+            LOG.warn(
+                "Locks or registered keys of this process may stay taken for their time to"
+                    + " live: the group did not answer, or a holder did not stop in time. Work"
+                    + " under a lock should stop when RaftHolding.lost() completes. To give it"
+                    + " more time, raise pekko.coordinated-shutdown.phases.{}.timeout.",
+                PHASE);
+          }
+          return Done.done();
+        });
   }
 }

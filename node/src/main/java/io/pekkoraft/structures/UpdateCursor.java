@@ -121,13 +121,12 @@ final class UpdateCursor<V> {
 
   private Source<MapUpdate<V>, NotUsed> updates() {
     return Source.<NotUsed, List<MapUpdate<V>>>unfoldAsync(NotUsed.getInstance(), this::unfold)
-        .watchTermination(
-            (notUsed, ended) -> {
-              // Pass a direct executor, because this stage would otherwise run the callback on the
-              // common pool.
-              var unused = ended.whenCompleteAsync((done, failure) -> stopWaiting(), Runnable::run);
-              return notUsed;
-            })
+        .watchTermination((notUsed, ended) -> {
+          // Pass a direct executor, because this stage would otherwise run the callback on the
+          // common pool.
+          var unused = ended.whenCompleteAsync((done, failure) -> stopWaiting(), Runnable::run);
+          return notUsed;
+        })
         .mapConcat(noneOrOne -> noneOrOne);
   }
 
@@ -135,17 +134,16 @@ final class UpdateCursor<V> {
     var element = new CompletableFuture<Optional<Pair<NotUsed, List<MapUpdate<V>>>>>();
     var unused =
         next()
-            .whenComplete(
-                (updates, failure) -> {
-                  if (failure == null) {
-                    element.complete(Optional.of(Pair.create(state, updates)));
-                  } else { // unwrapped, so that recover(WatchException.class, ...) matches
-                    element.completeExceptionally(
-                        failure instanceof CompletionException
-                            ? Objects.requireNonNullElse(failure.getCause(), failure)
-                            : failure);
-                  }
-                });
+            .whenComplete((updates, failure) -> {
+              if (failure == null) {
+                element.complete(Optional.of(Pair.create(state, updates)));
+              } else { // unwrapped, so that recover(WatchException.class, ...) matches
+                element.completeExceptionally(
+                    failure instanceof CompletionException
+                        ? Objects.requireNonNullElse(failure.getCause(), failure)
+                        : failure);
+              }
+            });
     return element;
   }
 

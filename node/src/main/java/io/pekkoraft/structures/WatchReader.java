@@ -132,12 +132,10 @@ public final class WatchReader {
     CompletableFuture<Boolean> change = origin.changes().apply(watched);
     long askedNanos = time.monotonicNanos();
     return read(after, recent)
-        .thenCompose(
-            outcome ->
-                isBefore(
-                        outcome, after) // the member lags, or the log was replaced by a shorter one
-                    ? read(after, ReadConsistency.linearizable())
-                    : CompletableFuture.completedFuture(outcome))
+        .thenCompose(outcome ->
+            isBefore(outcome, after) // the member lags, or the log was replaced by a shorter one
+                ? read(after, ReadConsistency.linearizable())
+                : CompletableFuture.completedFuture(outcome))
         .thenComposeAsync(
             outcome ->
                 outcome instanceof ReadOutcome.Answered answered
@@ -156,11 +154,10 @@ public final class WatchReader {
   CompletionStage<ReadOutcome> readLatest(Query query) {
     return reading
         .read(inEpoch, Layout.query(query), ReadConsistency.linearizable(), READ_TIMEOUT)
-        .thenApply(
-            outcome -> {
-              isRefused &= !(outcome instanceof ReadOutcome.Answered);
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          isRefused &= !(outcome instanceof ReadOutcome.Answered);
+          return outcome;
+        });
   }
 
   /** Whether the group is known to be in a different epoch from the one that this watch reads. */

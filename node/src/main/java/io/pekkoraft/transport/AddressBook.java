@@ -42,13 +42,12 @@ public final class AddressBook {
    * book has them. Only members that have joined the group get an address.
    */
   public Configuration completed(Configuration members) {
-    return members.withAddresses(
-        member -> {
-          String known = address(member.id());
-          return member.address().isEmpty() && member.hasJoined() && known != null
-              ? known
-              : member.address();
-        });
+    return members.withAddresses(member -> {
+      String known = address(member.id());
+      return member.address().isEmpty() && member.hasJoined() && known != null
+          ? known
+          : member.address();
+    });
   }
 
   /**

@@ -73,11 +73,10 @@ public final class PortProbe {
             result.complete(false);
           }
         };
-    network.execute(
-        () -> {
-          Connection connection = network.connect(host, port, listener);
-          var unused = result.thenRun(() -> network.execute(connection::close));
-        });
+    network.execute(() -> {
+      Connection connection = network.connect(host, port, listener);
+      var unused = result.thenRun(() -> network.execute(connection::close));
+    });
     system
         .scheduler()
         .scheduleOnce(TIMEOUT, () -> result.complete(false), system.executionContext());

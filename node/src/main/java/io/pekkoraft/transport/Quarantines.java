@@ -75,11 +75,10 @@ final class Quarantines {
     }
     ActorRef<Object> started =
         system.systemActorOf(
-            Behaviors.receiveMessage(
-                event -> {
-                  onEvent(event);
-                  return Behaviors.same();
-                }),
+            Behaviors.receiveMessage(event -> {
+              onEvent(event);
+              return Behaviors.same();
+            }),
             "pekko-raft.quarantines",
             Props.empty());
     EventStream events = Adapter.toClassic(system).eventStream();

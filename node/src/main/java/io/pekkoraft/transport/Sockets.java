@@ -89,12 +89,11 @@ public final class Sockets implements Connections {
       ChannelFuture unused = channel.close();
       return;
     }
-    loop.execute(
-        () -> {
-          channel.pipeline().addLast(end);
-          new Socket(channel, true, listen);
-          channel.config().setAutoRead(true);
-        });
+    loop.execute(() -> {
+      channel.pipeline().addLast(end);
+      new Socket(channel, true, listen);
+      channel.config().setAutoRead(true);
+    });
   }
 
   @Override
@@ -127,12 +126,11 @@ public final class Sockets implements Connections {
     ChannelFuture unused =
         channel
             .connect(address)
-            .addListener(
-                done -> {
-                  if (!done.isSuccess()) {
-                    socket.failToConnect(done.cause());
-                  }
-                });
+            .addListener(done -> {
+              if (!done.isSuccess()) {
+                socket.failToConnect(done.cause());
+              }
+            });
   }
 
   @Override

@@ -244,11 +244,10 @@ public final class TcpTransport {
     neighbours.values().stream()
         .filter(Neighbour::isIdle)
         .min(Comparator.comparingLong(Neighbour::usedAt))
-        .ifPresent(
-            longestAgo -> {
-              neighbours.remove(longestAgo.process);
-              surroundings.forgotten(longestAgo.process);
-            });
+        .ifPresent(longestAgo -> {
+          neighbours.remove(longestAgo.process);
+          surroundings.forgotten(longestAgo.process);
+        });
   }
 
   private void tick() {
@@ -271,11 +270,10 @@ public final class TcpTransport {
   private void forEachChannel(Consumer<PeerChannel> action) {
     neighbours
         .values()
-        .forEach(
-            neighbour -> {
-              action.accept(neighbour.urgent);
-              action.accept(neighbour.bulk);
-            });
+        .forEach(neighbour -> {
+          action.accept(neighbour.urgent);
+          action.accept(neighbour.bulk);
+        });
   }
 
   /** Closes all connections, and prevents new ones. */

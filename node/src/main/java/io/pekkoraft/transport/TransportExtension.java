@@ -317,12 +317,11 @@ final class TransportExtension implements Transport, Extension {
 
     @Override
     public void forEachKept(Consumer<String> action) {
-      watchers.forEachProcess(
-          process -> {
-            if (!process.equals(self)) {
-              action.accept(process);
-            }
-          });
+      watchers.forEachProcess(process -> {
+        if (!process.equals(self)) {
+          action.accept(process);
+        }
+      });
     }
 
     @Override

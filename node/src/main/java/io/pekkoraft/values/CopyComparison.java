@@ -390,15 +390,14 @@ final class CopyComparison {
     Map<@Nullable Object, Pair> copies = new LinkedHashMap<>();
     copy.forEach((key, copied) -> copies.put(key, new Pair(key, copied)));
     List<Pair> unpaired = new ArrayList<>();
-    value.forEach(
-        (key, mine) -> {
-          Pair copied = copies.remove(key);
-          if (copied == null) {
-            unpaired.add(new Pair(key, mine));
-          } else {
-            comparePairs(new Pair(key, mine), copied, place);
-          }
-        });
+    value.forEach((key, mine) -> {
+      Pair copied = copies.remove(key);
+      if (copied == null) {
+        unpaired.add(new Pair(key, mine));
+      } else {
+        comparePairs(new Pair(key, mine), copied, place);
+      }
+    });
     pairByContent(unpaired, copies.values(), place);
   }
 

@@ -156,10 +156,9 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         valueOf(field, "JsonProperty") == null ? places(field) : Stream.of(field);
     return deciding.anyMatch(at -> Boolean.TRUE.equals(valueOf(at, "JsonIgnore")))
         || withSupertypes(type)
-            .anyMatch(
-                at ->
-                    valueOf(at, "JsonIgnoreProperties") instanceof String[] names
-                        && List.of(names).contains(name));
+            .anyMatch(at ->
+                valueOf(at, "JsonIgnoreProperties") instanceof String[] names
+                    && List.of(names).contains(name));
   }
 
   /** Finds {@code getTotal} for a variable field such as {@code total} or {@code cachedTotal}. */
@@ -200,14 +199,14 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   private static Optional<String> subtypeName(Class<?> type) {
     Stream<@Nullable Object> listed =
         withSupertypes(type)
-            .flatMap(
-                at ->
-                    valueOf(at, "JsonSubTypes") instanceof Annotation[] all
-                        ? Stream.of(all)
-                        : Stream.<Annotation>empty())
+            .flatMap(at ->
+                valueOf(at, "JsonSubTypes") instanceof Annotation[] all
+                    ? Stream.of(all)
+                    : Stream.<Annotation>empty())
             .filter(subtype -> type.equals(element(subtype, "value")))
             .map(subtype -> element(subtype, "name"));
-    return firstName(Stream.<@Nullable Object>concat(listed, Stream.ofNullable(valueOf(type, "JsonTypeName"))));
+    return firstName(
+        Stream.<@Nullable Object>concat(listed, Stream.ofNullable(valueOf(type, "JsonTypeName"))));
   }
 
   /** Returns the name that Jackson stores for a subtype that was given none, without a package. */

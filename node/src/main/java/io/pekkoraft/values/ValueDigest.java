@@ -291,9 +291,8 @@ public final class ValueDigest {
         && !iterable.getClass().getName().startsWith("com.fasterxml.jackson.databind.node.")
         && StoredNames.ofClass(iterable).fields().stream()
             .map(named -> named.field().getType())
-            .noneMatch(
-                type ->
-                    Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type));
+            .noneMatch(type ->
+                Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type));
   }
 
   private static boolean isSequence(Collection<?> elements) {

@@ -58,12 +58,11 @@ class CapturableMapTest {
       List<Map.Entry<Integer, Integer>> then = new ArrayList<>(map.asMap().entrySet());
       try (CapturableMap.View<Integer, Integer> view = map.capture()) {
         CompletableFuture<List<Map.Entry<Integer, Integer>>> reader =
-            CompletableFuture.supplyAsync(
-                () -> {
-                  List<Map.Entry<Integer, Integer>> seen = new ArrayList<>();
-                  view.forEach(seen::add);
-                  return seen;
-                });
+            CompletableFuture.supplyAsync(() -> {
+              List<Map.Entry<Integer, Integer>> seen = new ArrayList<>();
+              view.forEach(seen::add);
+              return seen;
+            });
         do {
           change(random);
         } while (!reader.isDone());

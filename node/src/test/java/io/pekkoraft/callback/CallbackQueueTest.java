@@ -34,13 +34,12 @@ final class CallbackQueueTest {
   @Test
   void another_worker_runs_the_tasks_behind_one_that_blocks() {
     CallbackQueue queue = new CallbackQueue(workers::add, 100);
-    queue.execute(
-        () -> {
-          workers.remove().run();
-          queue.execute(() -> done.add("later"));
-          workers.remove().run();
-          done.add("blocked");
-        });
+    queue.execute(() -> {
+      workers.remove().run();
+      queue.execute(() -> done.add("later"));
+      workers.remove().run();
+      done.add("blocked");
+    });
     queue.execute(() -> done.add("behind"));
     workers.remove().run();
     assertThat(done).containsExactly("behind", "later", "blocked");
@@ -51,11 +50,10 @@ final class CallbackQueueTest {
     CallbackQueue queue = new CallbackQueue(workers::add, 1);
     for (int round = 0; round < 2; round++) {
       done.clear();
-      queue.execute(
-          () -> {
-            queue.execute(() -> done.add("waited"));
-            done.add("other workers: " + workers.size());
-          });
+      queue.execute(() -> {
+        queue.execute(() -> done.add("waited"));
+        done.add("other workers: " + workers.size());
+      });
       workers.remove().run();
       assertThat(done).containsExactly("other workers: 0", "waited");
     }
@@ -64,10 +62,9 @@ final class CallbackQueueTest {
   @Test
   void a_task_that_throws_does_not_end_its_worker() {
     CallbackQueue queue = new CallbackQueue(workers::add, 1);
-    queue.execute(
-        () -> {
-          throw new AssertionError("a planned failure of the application");
-        });
+    queue.execute(() -> {
+      throw new AssertionError("a planned failure of the application");
+    });
     queue.execute(() -> done.add("next"));
     workers.remove().run();
     assertThat(done).containsExactly("next");

@@ -140,20 +140,18 @@ class HostileBytesTest {
   void a_type_given_by_name_is_refused_before_the_class_is_looked_up() {
     String canary = HostileBytesTest.class.getName() + "$Canary";
     refuses(
-        frame(
-            body -> {
-              body.writeVarInt(1, true);
-              body.writeVarInt(0, true);
-              body.writeString(canary);
-            }),
+        frame(body -> {
+          body.writeVarInt(1, true);
+          body.writeVarInt(0, true);
+          body.writeString(canary);
+        }),
         "given by name");
     refuses(
-        frame(
-            body -> {
-              body.writeVarInt(1, true);
-              body.writeVarInt(0, true);
-              body.writeString("no.such.Class");
-            }),
+        frame(body -> {
+          body.writeVarInt(1, true);
+          body.writeVarInt(0, true);
+          body.writeString("no.such.Class");
+        }),
         "given by name");
     assertThat(CANARY).isFalse();
   }

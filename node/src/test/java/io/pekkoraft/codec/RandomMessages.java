@@ -52,101 +52,90 @@ final class RandomMessages {
     makers.add(() -> new PeerMessage.OtherLife(counter()));
     makers.add(() -> new PeerMessage.Removed(counter(), position()));
     makers.add(() -> new PeerMessage.Introduction(counter(), position()));
-    makers.add(
-        () ->
-            new PeerMessage.LivesHeard(
-                counter(), NodeId.of("node-3"), longs(), random.nextBoolean(), random.nextLong()));
-    makers.add(
-        () ->
-            new PeerMessage.Acknowledged(counter(), position(), position(), counter(), counter()));
+    makers.add(() ->
+        new PeerMessage.LivesHeard(
+            counter(), NodeId.of("node-3"), longs(), random.nextBoolean(), random.nextLong()));
+    makers.add(() ->
+        new PeerMessage.Acknowledged(counter(), position(), position(), counter(), counter()));
     makers.add(() -> new PeerMessage.StillHere(counter(), longs()));
     makers.add(() -> new PeerMessage.ReadIndexRequest(counter(), counter(), random.nextBoolean()));
     makers.add(() -> new PeerMessage.ReadIndexReply(counter(), Math.max(1, counter()), counter()));
     makers.add(() -> new Resignation(counter()));
     makers.add(() -> new PeerMessage.TimeoutNow(counter(), counter(), position(), counter()));
-    makers.add(
-        () ->
-            new PeerMessage.Heartbeat(
-                counter(),
-                counter(),
-                random.nextLong(),
-                counter(),
-                counter(),
-                random.nextLong(),
-                0,
-                List.of(),
-                counter(),
-                counter()));
-    makers.add(
-        () ->
-            new PeerMessage.HeartbeatReply(
-                counter(),
-                random.nextLong(),
-                counter(),
-                counter(),
-                counter(),
-                counter(),
-                counter(),
-                counter(),
-                random.nextLong(),
-                random.nextInt(Integer.MAX_VALUE),
-                random.nextInt(),
-                counter()));
+    makers.add(() ->
+        new PeerMessage.Heartbeat(
+            counter(),
+            counter(),
+            random.nextLong(),
+            counter(),
+            counter(),
+            random.nextLong(),
+            0,
+            List.of(),
+            counter(),
+            counter()));
+    makers.add(() ->
+        new PeerMessage.HeartbeatReply(
+            counter(),
+            random.nextLong(),
+            counter(),
+            counter(),
+            counter(),
+            counter(),
+            counter(),
+            counter(),
+            random.nextLong(),
+            random.nextInt(Integer.MAX_VALUE),
+            random.nextInt(),
+            counter()));
     makers.add(this::append);
-    makers.add(
-        () ->
-            new PeerMessage.AppendReply(
-                counter(),
-                random.nextLong(),
-                random.nextBoolean(),
-                counter(),
-                counter(),
-                counter(),
-                counter()));
-    makers.add(
-        () ->
-            new PeerMessage.InstallSnapshot(
-                counter(), snapshot(), counter(), bytes(300), random.nextLong(), counter()));
-    makers.add(
-        () ->
-            new PeerMessage.InstallSnapshotReply(
-                counter(), random.nextLong(), counter(), counter(), random.nextBoolean()));
+    makers.add(() ->
+        new PeerMessage.AppendReply(
+            counter(),
+            random.nextLong(),
+            random.nextBoolean(),
+            counter(),
+            counter(),
+            counter(),
+            counter()));
+    makers.add(() ->
+        new PeerMessage.InstallSnapshot(
+            counter(), snapshot(), counter(), bytes(300), random.nextLong(), counter()));
+    makers.add(() ->
+        new PeerMessage.InstallSnapshotReply(
+            counter(), random.nextLong(), counter(), counter(), random.nextBoolean()));
     makers.add(() -> new FetchSnapshot(counter(), position(), List.of(new Source(node(), 7))));
-    makers.add(
-        () ->
-            new Sleep(
-                counter(),
-                random.nextLong(),
-                List.of(NodeId.of("node-2"), NodeId.of("node-3")).subList(0, random.nextInt(3))));
+    makers.add(() ->
+        new Sleep(
+            counter(),
+            random.nextLong(),
+            List.of(NodeId.of("node-2"), NodeId.of("node-3")).subList(0, random.nextInt(3))));
     makers.add(() -> new WakeUp(counter()));
-    makers.add(
-        () ->
-            new LogEndReport(counter(), random.nextBoolean(), position(), List.of(NodeId.of("a"))));
+    makers.add(() ->
+        new LogEndReport(counter(), random.nextBoolean(), position(), List.of(NodeId.of("a"))));
     makers.add(() -> new FlushNotice(counter(), counter()));
     makers.add(() -> new Outvoted(counter(), counter(), List.of(NodeId.of("a"), NodeId.of("b"))));
     makers.add(() -> new SnapshotWanted(counter(), counter(), null, counter(), random.nextInt(99)));
     makers.add(() -> new SnapshotPart(counter(), snapshot(), counter(), bytes(300)));
     makers.add(() -> new PeerMessage.ForwardProposal(counter(), counter(), bytes(100)));
-    makers.add(
-        () ->
-            new PeerMessage.ForwardProposal(
-                counter(),
-                List.of(
-                    new PeerMessage.Forwarded(counter(), bytes(100), LogEntry.Kind.COMMAND),
-                    new PeerMessage.Forwarded(
-                        counter(),
-                        new Bytes(new SkippedEntry(counter(), random.nextLong()).toPayload()),
-                        LogEntry.Kind.SKIP))));
+    makers.add(() ->
+        new PeerMessage.ForwardProposal(
+            counter(),
+            List.of(
+                new PeerMessage.Forwarded(counter(), bytes(100), LogEntry.Kind.COMMAND),
+                new PeerMessage.Forwarded(
+                    counter(),
+                    new Bytes(new SkippedEntry(counter(), random.nextLong()).toPayload()),
+                    LogEntry.Kind.SKIP))));
     for (Supplier<Outcome> outcome : outcomes()) {
       makers.add(() -> new PeerMessage.ForwardReply(counter(), counter(), outcome.get()));
     }
-    makers.add(
-        () ->
-            new PeerMessage.ForwardReply(
-                counter(),
-                outcomes().stream()
-                    .map(outcome -> new PeerMessage.Answered(counter(), outcome.get()))
-                    .toList()));
+    makers.add(() ->
+        new PeerMessage.ForwardReply(
+            counter(),
+            outcomes().stream()
+                .map(outcome -> new PeerMessage.Answered(counter(), outcome.get()))
+                .toList()));
   }
 
   private List<Long> longs() {

@@ -42,12 +42,11 @@ class CutRuleTest {
               .toList();
       int least =
           IntStream.range(0, 256)
-              .mapToObj(
-                  bits ->
-                      IntStream.range(0, 8)
-                          .filter(i -> (bits >> i & 1) == 1)
-                          .mapToObj(NODES::get)
-                          .toList())
+              .mapToObj(bits ->
+                  IntStream.range(0, 8)
+                      .filter(i -> (bits >> i & 1) == 1)
+                      .mapToObj(NODES::get)
+                      .toList())
               .filter(subset -> isSolution(subset, broken))
               .mapToInt(List::size)
               .min()

@@ -21,11 +21,10 @@ class LargeClusterTest {
   private void assertOnlyExpelled(List<Node> lost) {
     List<ClusterNode> ids = lost.stream().map(node -> node.id).toList();
     assertThat(all.stream().filter(node -> !lost.contains(node)))
-        .allSatisfy(
-            node -> {
-              assertThat(node.downed).containsExactlyInAnyOrderElementsOf(ids);
-              assertThat(node.runs() && node.stops == 0).isTrue();
-            });
+        .allSatisfy(node -> {
+          assertThat(node.downed).containsExactlyInAnyOrderElementsOf(ids);
+          assertThat(node.runs() && node.stops == 0).isTrue();
+        });
   }
 
   @Test

@@ -55,17 +55,14 @@ class EventStreamsTest {
     listeners.leaderKnown(A, 1);
     ActorRef<Optional<GroupEvent>> actor =
         KIT.spawn(
-            Behaviors.setup(
-                context -> {
-                  ActorRef<GroupEvent> adapter =
-                      context.messageAdapter(GroupEvent.class, Optional::of);
-                  var unused = EventStreams.subscribe(context.getSystem(), listeners, adapter);
-                  return Behaviors.receiveMessage(
-                      wrapped -> {
-                        wrapped.ifPresent(probe.ref()::tell);
-                        return Behaviors.same();
-                      });
-                }));
+            Behaviors.setup(context -> {
+              ActorRef<GroupEvent> adapter = context.messageAdapter(GroupEvent.class, Optional::of);
+              var unused = EventStreams.subscribe(context.getSystem(), listeners, adapter);
+              return Behaviors.receiveMessage(wrapped -> {
+                wrapped.ifPresent(probe.ref()::tell);
+                return Behaviors.same();
+              });
+            }));
     probe.expectMessage(LIMIT, new LeaderChanged(A, 1));
     KIT.stop(actor, LIMIT);
     awaitListeners(0);

@@ -81,12 +81,11 @@ class ListenersTest {
   @Test
   void a_listener_that_throws_or_hangs_does_not_affect_the_others() {
     Runnable unusedThrowing =
-        listeners.add(
-            event -> {
-              if (event instanceof MemberFailed) {
-                throw new IllegalStateException("simulated");
-              }
-            });
+        listeners.add(event -> {
+          if (event instanceof MemberFailed) {
+            throw new IllegalStateException("simulated");
+          }
+        });
     Runnable unusedHanging = listeners.add(event -> {});
     Runnable unused = listeners.add(heard::add);
     listeners.failed("its disk is full");

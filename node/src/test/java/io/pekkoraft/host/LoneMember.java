@@ -88,13 +88,11 @@ abstract class LoneMember {
   private long nanos() {
     boolean measuresApplying =
         StackWalker.getInstance()
-            .walk(
-                frames ->
-                    frames
-                        .limit(3)
-                        .anyMatch(
-                            frame ->
-                                frame.getClassName().equals(StateMachinePort.class.getName())));
+            .walk(frames ->
+                frames
+                    .limit(3)
+                    .anyMatch(
+                        frame -> frame.getClassName().equals(StateMachinePort.class.getName())));
     return measuresApplying ? applyingNanos.get() : System.nanoTime();
   }
 

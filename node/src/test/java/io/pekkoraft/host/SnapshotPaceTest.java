@@ -99,10 +99,9 @@ class SnapshotPaceTest extends LoneMember {
   void a_snapshot_is_throttled_under_load_and_does_not_delay_a_stop() {
     RaftGroup group = member(start(SLOW));
     machine.steps = 1000;
-    machine.beforeEachStep.complete(
-        () -> {
-          var unused = group.propose(new byte[1], TIMEOUT);
-        });
+    machine.beforeEachStep.complete(() -> {
+      var unused = group.propose(new byte[1], TIMEOUT);
+    });
     var unused = group.snapshot(Duration.ofHours(1));
     await(() -> machine.ended.isDone() || isThrottled(machine.writer.join()));
     stop();

@@ -69,11 +69,10 @@ class UnstartedActorsTest extends LoneMember {
     system
         .dispatchers()
         .lookup(DispatcherSelector.fromConfig(INTERNAL))
-        .execute(
-            () -> {
-              busy.complete(true);
-              goOn.join();
-            });
+        .execute(() -> {
+          busy.complete(true);
+          goOn.join();
+        });
     try {
       busy.join();
       ((ExtendedActorSystem) system.classicSystem()).systemGuardian().stop();

@@ -81,11 +81,10 @@ class FramesTest {
     var unused =
         Transport.of(Adapter.toTyped(receiving))
             .start(
-                Behaviors.receiveMessage(
-                    (Envelope envelope) -> {
-                      receiver.getRef().tell(envelope, ActorRef.noSender());
-                      return Behaviors.same();
-                    }),
+                Behaviors.receiveMessage((Envelope envelope) -> {
+                  receiver.getRef().tell(envelope, ActorRef.noSender());
+                  return Behaviors.same();
+                }),
                 ACTOR,
                 Props.empty(),
                 Envelope.class,
@@ -179,10 +178,9 @@ class FramesTest {
 
   private static List<Forwarded> forwarded(int count, int bytes) {
     return LongStream.range(0, count)
-        .mapToObj(
-            i ->
-                new Forwarded(
-                    (1L << 61) + i, new Bytes(new byte[bytes / count]), LogEntry.Kind.COMMAND))
+        .mapToObj(i ->
+            new Forwarded(
+                (1L << 61) + i, new Bytes(new byte[bytes / count]), LogEntry.Kind.COMMAND))
         .toList();
   }
 

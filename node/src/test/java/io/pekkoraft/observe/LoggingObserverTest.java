@@ -54,11 +54,10 @@ class LoggingObserverTest {
   void a_lost_log_is_logged_with_the_remedy_and_without_a_stack_trace() {
     assertThat(logged(Readmission.ofLostLog()))
         .singleElement()
-        .satisfies(
-            line -> {
-              assertThat(line.getFormattedMessage()).endsWith(Readmission.ADVICE);
-              assertThat(line.getThrowableProxy()).isNull();
-            });
+        .satisfies(line -> {
+          assertThat(line.getFormattedMessage()).endsWith(Readmission.ADVICE);
+          assertThat(line.getThrowableProxy()).isNull();
+        });
   }
 
   @Test
@@ -75,10 +74,8 @@ class LoggingObserverTest {
   }
 
   private static String election(long term) {
-    return logged(
-            observer ->
-                observer.roleChanged(
-                    RaftStatus.Role.CANDIDATE, RaftStatus.Role.LEADER, term, "won"))
+    return logged(observer ->
+            observer.roleChanged(RaftStatus.Role.CANDIDATE, RaftStatus.Role.LEADER, term, "won"))
         .toString();
   }
 

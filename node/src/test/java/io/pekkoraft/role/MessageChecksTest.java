@@ -95,22 +95,21 @@ class MessageChecksTest {
   @MethodSource("everyMessage")
   void a_message_with_a_wrong_header_changes_neither_term_nor_timers(PeerMessage message) {
     wrongHeaders()
-        .forEach(
-            (header, verdict) -> {
-              RoleUnderTest node = RoleUnderTest.follower(5, LOG);
-              node.elapse(5_000);
-              long heard = node.runtime.contact().atNanos();
-              Map<Timeout, Long> timers = Map.copyOf(node.ports.timers);
-              node.deliver(new Envelope(header, message));
+        .forEach((header, verdict) -> {
+          RoleUnderTest node = RoleUnderTest.follower(5, LOG);
+          node.elapse(5_000);
+          long heard = node.runtime.contact().atNanos();
+          Map<Timeout, Long> timers = Map.copyOf(node.ports.timers);
+          node.deliver(new Envelope(header, message));
 
-              assertThat(node.ports.dropped).as("%s", header).containsExactly(verdict);
-              assertThat(node.state().term()).isEqualTo(5);
-              assertThat(node.state().commitIndex()).isZero();
-              assertThat(node.runtime.contact().atNanos()).isEqualTo(heard);
-              assertThat(node.ports.timers).isEqualTo(timers);
-              assertThat(node.ports.writes).isEmpty();
-              assertThat(node.sent()).allMatch(OtherLife.class::isInstance);
-            });
+          assertThat(node.ports.dropped).as("%s", header).containsExactly(verdict);
+          assertThat(node.state().term()).isEqualTo(5);
+          assertThat(node.state().commitIndex()).isZero();
+          assertThat(node.runtime.contact().atNanos()).isEqualTo(heard);
+          assertThat(node.ports.timers).isEqualTo(timers);
+          assertThat(node.ports.writes).isEmpty();
+          assertThat(node.sent()).allMatch(OtherLife.class::isInstance);
+        });
   }
 
   @ParameterizedTest

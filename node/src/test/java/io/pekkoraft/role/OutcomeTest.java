@@ -270,10 +270,9 @@ public class OutcomeTest {
     node.from(B, heartbeat(1));
     node.forgetSent();
     node.deliver(
-        new Proposals(
-            () -> {
-              throw new IllegalStateException("the gate broke");
-            }));
+        new Proposals(() -> {
+          throw new IllegalStateException("the gate broke");
+        }));
     assertThat(node.kind()).isEqualTo(io.pekkoraft.api.RaftStatus.Role.FAILED);
     assertThat(node.sent()).isEmpty();
     assertThat(node.ports.writes).isEmpty();

@@ -132,9 +132,8 @@ class SpreadRuleTest {
     List<SpreadRule.GroupView> groups =
         Stream.of("b", "c")
             .map(NodeId::of)
-            .map(
-                other ->
-                    new SpreadRule.GroupView("with " + other, List.of(a, other), a, List.of(other)))
+            .map(other ->
+                new SpreadRule.GroupView("with " + other, List.of(a, other), a, List.of(other)))
             .toList();
     Set<SpreadRule.Target> guessed = new HashSet<>();
     guessed.add(SpreadRule.decide(a, groups, guessed).orElseThrow().target());

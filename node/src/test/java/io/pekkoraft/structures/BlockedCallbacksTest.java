@@ -92,11 +92,10 @@ class BlockedCallbacksTest {
     var unused =
         holding
             .lost()
-            .thenRun(
-                () -> {
-                  told.complete(true);
-                  unblocked.join();
-                });
+            .thenRun(() -> {
+              told.complete(true);
+              unblocked.join();
+            });
     return told;
   }
 
@@ -149,11 +148,10 @@ class BlockedCallbacksTest {
         structures
             .lock("a")
             .acquire(LIMIT)
-            .thenAccept(
-                outcome -> {
-                  working.complete(outcome.answer());
-                  mayReturn.join();
-                });
+            .thenAccept(outcome -> {
+              working.complete(outcome.answer());
+              mayReturn.join();
+            });
     var unusedToo = before.release();
     assertThat(working).succeedsWithin(LIMIT);
 

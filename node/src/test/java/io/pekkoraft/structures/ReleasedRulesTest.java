@@ -16,15 +16,14 @@ final class ReleasedRulesTest {
 
   @Test
   void a_released_version_accepts_no_new_command_types() {
-    LAST_TYPE_OF_VERSION.forEach(
-        (version, last) -> {
-          for (int type = last + 1; type <= Byte.MAX_VALUE; type++) {
-            byte[] command = commandOf(type);
-            assertThatThrownBy(() -> Layout.command(command, new Rules(version)))
-                .as("a new type of command needs a new version of the rules")
-                .hasMessageEndingWith("no command has the type " + type);
-          }
-        });
+    LAST_TYPE_OF_VERSION.forEach((version, last) -> {
+      for (int type = last + 1; type <= Byte.MAX_VALUE; type++) {
+        byte[] command = commandOf(type);
+        assertThatThrownBy(() -> Layout.command(command, new Rules(version)))
+            .as("a new type of command needs a new version of the rules")
+            .hasMessageEndingWith("no command has the type " + type);
+      }
+    });
   }
 
   private static byte[] commandOf(int type) {

@@ -14,12 +14,11 @@ import org.junit.jupiter.api.Test;
 class FrameReaderTest {
   private final List<ByteBuffer> read = new ArrayList<>();
   private final FrameReader reader =
-      new FrameReader(
-          frame -> {
-            byte[] copy = new byte[frame.remaining()];
-            frame.get(copy);
-            read.add(ByteBuffer.wrap(copy));
-          });
+      new FrameReader(frame -> {
+        byte[] copy = new byte[frame.remaining()];
+        frame.get(copy);
+        read.add(ByteBuffer.wrap(copy));
+      });
 
   @Test
   void frames_are_reassembled_from_arbitrary_fragments() {

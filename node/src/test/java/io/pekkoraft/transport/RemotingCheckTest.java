@@ -52,11 +52,10 @@ class RemotingCheckTest {
 
   @Test
   void the_check_passes_without_compression_or_without_remoting() {
-    assertThatCode(
-            () ->
-                check(
-                    "pekko.actor.provider = remote\n"
-                        + "pekko.remote.artery.advanced.compression.actor-refs.max = off"))
+    assertThatCode(() ->
+            check(
+                "pekko.actor.provider = remote\n"
+                    + "pekko.remote.artery.advanced.compression.actor-refs.max = off"))
         .doesNotThrowAnyException();
     assertThatCode(() -> check("")).doesNotThrowAnyException();
   }
@@ -68,12 +67,11 @@ class RemotingCheckTest {
     assertThatThrownBy(() -> checkSizes(remote + "pekko-raft.snapshot-part-bytes = 8 MiB"))
         .hasMessageContaining("pekko-raft.snapshot-part-bytes allows messages of 8396800 bytes")
         .hasMessageContaining("pekko.remote.artery.advanced.maximum-frame-size");
-    assertThatCode(
-            () ->
-                checkSizes(
-                    remote
-                        + "pekko-raft.max-command-bytes = 9 MiB\n"
-                        + "pekko.remote.artery.advanced.maximum-frame-size = 10 MiB"))
+    assertThatCode(() ->
+            checkSizes(
+                remote
+                    + "pekko-raft.max-command-bytes = 9 MiB\n"
+                    + "pekko.remote.artery.advanced.maximum-frame-size = 10 MiB"))
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> checkSizes(remote + "pekko-raft.max-command-bytes = 9 MiB"))
         .hasMessageContaining("Set pekko-raft.max-command-bytes to 8380416 or less")

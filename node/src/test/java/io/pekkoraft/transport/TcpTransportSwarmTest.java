@@ -76,21 +76,19 @@ class TcpTransportSwarmTest {
         talk();
         network.elapse(STEP);
       }
-      forEachPair(
-          (one, other) ->
-              assertThat(other.heard)
-                  .as("seed %d: %s hears %s", seed, other.name, one.name)
-                  .anyMatch(heard -> heard.equals(one.name + ": urgent"))
-                  .anyMatch(heard -> heard.equals(one.name + ": bulk")));
+      forEachPair((one, other) ->
+          assertThat(other.heard)
+              .as("seed %d: %s hears %s", seed, other.name, one.name)
+              .anyMatch(heard -> heard.equals(one.name + ": urgent"))
+              .anyMatch(heard -> heard.equals(one.name + ": bulk")));
       for (int i = 0; i < 400; i++) {
         talk();
         network.elapse(STEP);
       }
-      forEachPair(
-          (one, other) ->
-              assertThat(network.connections(one.name, other.name))
-                  .as("seed %d: connections of %s to %s", seed, one.name, other.name)
-                  .isEqualTo(2));
+      forEachPair((one, other) ->
+          assertThat(network.connections(one.name, other.name))
+              .as("seed %d: connections of %s to %s", seed, one.name, other.name)
+              .isEqualTo(2));
       forEachPair(this::checkBurstArrives);
       assertThat(network.batches() > 0).as("seed %d: has batches", seed).isEqualTo(sendsBatches);
     }
@@ -131,11 +129,10 @@ class TcpTransportSwarmTest {
     }
 
     private void talk() {
-      forEachPair(
-          (one, other) -> {
-            one.say(other.name, "urgent");
-            one.say(other.name, "bulk", Traffic.BULK);
-          });
+      forEachPair((one, other) -> {
+        one.say(other.name, "urgent");
+        one.say(other.name, "bulk", Traffic.BULK);
+      });
     }
 
     private void forEachPair(BiConsumer<VirtualProcess, VirtualProcess> action) {

@@ -87,11 +87,10 @@ class TransportExtensionTest {
   private static void connect(ActorSystem<?> from, String to) {
     ListenAddress any = new ListenAddress("127.0.0.1", 1, Secret.random(new Random(1)));
     Transport.Recipient nobody = Transport.of(from).recipient(to, "nobody");
-    await(
-        () -> {
-          nobody.tell(new ListenAddressStatement(address(from), any, false));
-          return Transport.of(from).isConnected(to);
-        });
+    await(() -> {
+      nobody.tell(new ListenAddressStatement(address(from), any, false));
+      return Transport.of(from).isConnected(to);
+    });
   }
 
   private static void await(Callable<Boolean> condition) {
@@ -202,11 +201,10 @@ class TransportExtensionTest {
     Transport.open(b, null);
     ListenAddress any = new ListenAddress("127.0.0.1", 1, Secret.random(new Random(1)));
     Transport.Recipient nobody = Transport.of(a).recipient(address(b), "nobody");
-    await(
-        () -> {
-          nobody.tell(new ListenAddressStatement(address(a), any, false));
-          return Transport.of(a).describe(address(b)).contains("refused");
-        });
+    await(() -> {
+      nobody.tell(new ListenAddressStatement(address(a), any, false));
+      return Transport.of(a).describe(address(b)).contains("refused");
+    });
     assertThat(Transport.of(a).describe(address(b))).startsWith("Artery: at 127.0.0.1:");
     assertThat(Transport.of(a).isConnected(address(b))).isFalse();
   }
@@ -218,11 +216,10 @@ class TransportExtensionTest {
     Transport.open(b, null);
     ListenAddress any = new ListenAddress("127.0.0.1", 1, Secret.random(new Random(1)));
     Transport.Recipient nobody = Transport.of(a).recipient(address(b), "nobody");
-    await(
-        () -> {
-          nobody.tell(new ListenAddressStatement(address(a), any, false));
-          return Transport.of(a).describe(address(b)).contains("lane.enabled is off there");
-        });
+    await(() -> {
+      nobody.tell(new ListenAddressStatement(address(a), any, false));
+      return Transport.of(a).describe(address(b)).contains("lane.enabled is off there");
+    });
     assertThat(Transport.of(b).describe(address(a)))
         .isEqualTo("Artery: pekko-raft.lane.enabled is off");
   }

@@ -27,11 +27,10 @@ final class VirtualNetwork {
 
   private final SplittableRandom random;
   private final PriorityQueue<Event> events =
-      new PriorityQueue<>(
-          (one, other) ->
-              one.nanos != other.nanos
-                  ? Long.compare(one.nanos, other.nanos)
-                  : Long.compare(one.sequence, other.sequence));
+      new PriorityQueue<>((one, other) ->
+          one.nanos != other.nanos
+              ? Long.compare(one.nanos, other.nanos)
+              : Long.compare(one.sequence, other.sequence));
   private final Map<String, VirtualProcess> listening = new HashMap<>();
   private final Map<String, VirtualProcess> running = new HashMap<>();
   private final Set<String> cuts = new HashSet<>();
@@ -306,24 +305,22 @@ final class VirtualNetwork {
     }
 
     private void hear(Consumer<Connection.Listener> what) {
-      owner.run(
-          () -> {
-            if (!closed && listener != null) {
-              try {
-                what.accept(listener);
-              } catch (RuntimeException malformed) {
-                breaks(String.valueOf(malformed.getMessage()));
-              }
-            }
-          });
+      owner.run(() -> {
+        if (!closed && listener != null) {
+          try {
+            what.accept(listener);
+          } catch (RuntimeException malformed) {
+            breaks(String.valueOf(malformed.getMessage()));
+          }
+        }
+      });
     }
 
     void breaks(String reason) {
-      hear(
-          hears -> {
-            close();
-            hears.closed(reason);
-          });
+      hear(hears -> {
+        close();
+        hears.closed(reason);
+      });
     }
   }
 }

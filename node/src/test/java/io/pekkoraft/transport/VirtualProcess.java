@@ -151,11 +151,10 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     network.after(
         intervalNanos,
         () ->
-            run(
-                () -> {
-                  task.run();
-                  every(intervalNanos, task);
-                }));
+            run(() -> {
+              task.run();
+              every(intervalNanos, task);
+            }));
   }
 
   @Override
@@ -189,13 +188,12 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   }
 
   void told(VirtualProcess by, boolean question) {
-    run(
-        () -> {
-          transport.learn(address(by.name), by.place);
-          if (question) {
-            tellPlace(by.name, false);
-          }
-        });
+    run(() -> {
+      transport.learn(address(by.name), by.place);
+      if (question) {
+        tellPlace(by.name, false);
+      }
+    });
   }
 
   @Override

@@ -416,9 +416,8 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
    */
   public String describe() {
     return members().stream()
-        .map(
-            member ->
-                member.id() + (member.witness() ? " (witness)" : "") + roleSuffix(member.id()))
+        .map(member ->
+            member.id() + (member.witness() ? " (witness)" : "") + roleSuffix(member.id()))
         .collect(Collectors.joining(", "));
   }
 

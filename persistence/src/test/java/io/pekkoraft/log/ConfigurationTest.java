@@ -104,9 +104,8 @@ class ConfigurationTest {
     refuses(() -> new Configuration(List.of()));
     refuses(() -> new Configuration(members(1, 1)));
     refuses(() -> new Configuration(members(1, 2), members(2)));
-    refuses(
-        () ->
-            new Configuration(members(1), List.of(new Member(NodeId.of("n1"), 2, "")), List.of()));
+    refuses(() ->
+        new Configuration(members(1), List.of(new Member(NodeId.of("n1"), 2, "")), List.of()));
   }
 
   private static void refuses(ThrowingCallable made) {

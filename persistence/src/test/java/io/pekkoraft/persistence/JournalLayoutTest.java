@@ -47,9 +47,8 @@ class JournalLayoutTest {
   void version_2_matches_its_golden_file() throws IOException {
     List<String> written = new ArrayList<>();
     examples()
-        .forEach(
-            (name, value) ->
-                written.add(name + " " + HexFormat.of().formatHex(serializer.toBinary(value))));
+        .forEach((name, value) ->
+            written.add(name + " " + HexFormat.of().formatHex(serializer.toBinary(value))));
 
     assertThat(written).isEqualTo(golden(2));
   }
@@ -58,9 +57,8 @@ class JournalLayoutTest {
   void membership_changes_use_version_3_and_match_its_golden_file() throws IOException {
     List<String> written = new ArrayList<>();
     examplesOfVersion3()
-        .forEach(
-            (name, value) ->
-                written.add(name + " " + HexFormat.of().formatHex(serializer.toBinary(value))));
+        .forEach((name, value) ->
+            written.add(name + " " + HexFormat.of().formatHex(serializer.toBinary(value))));
 
     assertThat(written).isEqualTo(golden(3));
     assertThat(readGolden(3)).isEqualTo(List.copyOf(examplesOfVersion3().values()));
@@ -70,9 +68,8 @@ class JournalLayoutTest {
   void session_entries_require_version_4_and_match_its_golden_file() throws IOException {
     List<String> written = new ArrayList<>();
     examplesOfVersion4()
-        .forEach(
-            (name, value) ->
-                written.add(name + " " + HexFormat.of().formatHex(serializer.toBinary(value))));
+        .forEach((name, value) ->
+            written.add(name + " " + HexFormat.of().formatHex(serializer.toBinary(value))));
 
     assertThat(written).isEqualTo(golden(4));
     assertThat(readGolden(4)).isEqualTo(List.copyOf(examplesOfVersion4().values()));
@@ -354,15 +351,14 @@ class JournalLayoutTest {
     requests.put("keyed", new SessionRequest.Keyed("order-4711", 600, ascii("put x 1")));
     requests.put("tick", new SessionRequest.Tick());
     Map<String, Object> examples = new LinkedHashMap<>();
-    requests.forEach(
-        (name, request) -> {
-          byte[] payload = SessionEntry.toPayload(request.toBytes(), 0x1122334455667788L);
-          LogEntry entry = LogEntry.following(7, 43, 5, LogEntry.Kind.SESSION, payload);
-          examples.put(name, new LogBatch(new HardState(5, null), null, 0, List.of(entry)));
-          examples.put(
-              name + "-of-a-witness",
-              new LogBatch(new HardState(5, null), null, 0, List.of(entry.forWitness())));
-        });
+    requests.forEach((name, request) -> {
+      byte[] payload = SessionEntry.toPayload(request.toBytes(), 0x1122334455667788L);
+      LogEntry entry = LogEntry.following(7, 43, 5, LogEntry.Kind.SESSION, payload);
+      examples.put(name, new LogBatch(new HardState(5, null), null, 0, List.of(entry)));
+      examples.put(
+          name + "-of-a-witness",
+          new LogBatch(new HardState(5, null), null, 0, List.of(entry.forWitness())));
+    });
     return examples;
   }
 

@@ -55,9 +55,8 @@ final class Hunt {
     ExecutorService workers = Executors.newFixedThreadPool(Integer.getInteger("raft.threads", 2));
     try {
       Map<Mutant, Future<@Nullable Catch>> hunts = new LinkedHashMap<>();
-      mutants.forEach(
-          one ->
-              hunts.put(one, workers.submit(() -> huntAndReport(one, seeds.apply(one), onCatch))));
+      mutants.forEach(one ->
+          hunts.put(one, workers.submit(() -> huntAndReport(one, seeds.apply(one), onCatch))));
       List<Catch> caught = new ArrayList<>();
       List<String> problems = new ArrayList<>();
       for (Map.Entry<Mutant, Future<@Nullable Catch>> hunt : hunts.entrySet()) {

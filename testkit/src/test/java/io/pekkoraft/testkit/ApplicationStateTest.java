@@ -99,20 +99,19 @@ class ApplicationStateTest {
   @Test
   void differing_results_are_reported_with_the_command_and_both_results() {
     int[] instances = new int[1];
-    assertThatThrownBy(
-            () ->
-                run(
-                    () -> {
-                      boolean odd = ++instances[0] == 2;
-                      return new Total() {
-                        @Override
-                        public byte[] apply(long index, byte[] command) {
-                          byte[] result = super.apply(index, command);
-                          return odd && total > 6 ? new byte[] {9} : result;
-                        }
-                      };
-                    },
-                    5))
+    assertThatThrownBy(() ->
+            run(
+                () -> {
+                  boolean odd = ++instances[0] == 2;
+                  return new Total() {
+                    @Override
+                    public byte[] apply(long index, byte[] command) {
+                      byte[] result = super.apply(index, command);
+                      return odd && total > 6 ? new byte[] {9} : result;
+                    }
+                  };
+                },
+                5))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("I5 all state machines agree")
         .hasMessageContaining("the result of ")
@@ -125,25 +124,24 @@ class ApplicationStateTest {
   @Test
   void differing_states_are_reported_even_if_the_results_are_equal() {
     int[] instances = new int[1];
-    assertThatThrownBy(
-            () ->
-                run(
-                    () -> {
-                      Total own = new Total();
-                      own.total = 7L * instances[0]++;
-                      return new Total() {
-                        @Override
-                        public byte[] apply(long index, byte[] command) {
-                          return new byte[0];
-                        }
+    assertThatThrownBy(() ->
+            run(
+                () -> {
+                  Total own = new Total();
+                  own.total = 7L * instances[0]++;
+                  return new Total() {
+                    @Override
+                    public byte[] apply(long index, byte[] command) {
+                      return new byte[0];
+                    }
 
-                        @Override
-                        public void writeSnapshot(OutputStream out) throws IOException {
-                          own.writeSnapshot(out);
-                        }
-                      };
-                    },
-                    1))
+                    @Override
+                    public void writeSnapshot(OutputStream out) throws IOException {
+                      own.writeSnapshot(out);
+                    }
+                  };
+                },
+                1))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("I5 all state machines agree")
         .hasMessageContaining("the state of ");
@@ -318,14 +316,13 @@ class ApplicationStateTest {
   @Test
   void an_exception_in_apply_does_not_fail_the_run_if_the_test_has_called_expect_alarm() {
     Cluster cluster =
-        RaftTestKit.of(
-                () ->
-                    new Total() {
-                      @Override
-                      public byte[] apply(long index, byte[] command) {
-                        throw new IllegalArgumentException("no such account");
-                      }
-                    })
+        RaftTestKit.of(() ->
+                new Total() {
+                  @Override
+                  public byte[] apply(long index, byte[] command) {
+                    throw new IllegalArgumentException("no such account");
+                  }
+                })
             .start();
     String leader = cluster.awaitLeader();
     cluster.members().forEach(cluster::expectAlarm);

@@ -297,16 +297,15 @@ final class ClientBreaks {
         "L4 few terms are needed",
         g ->
             new Recovery(g.simulation)
-                .check(
-                    () -> {
-                      g.propose();
-                      AppendReply later = new AppendReply(g.term + 9, 0, false, 0, 0, 0);
-                      g.simulation.scheduleAt(
-                          g.simulation.nowNanos(),
-                          g.leader,
-                          EventQueue.ANY_BOOT,
-                          g.envelope(g.other, g.leader, later));
-                    }));
+                .check(() -> {
+                  g.propose();
+                  AppendReply later = new AppendReply(g.term + 9, 0, false, 0, 0, 0);
+                  g.simulation.scheduleAt(
+                      g.simulation.nowNanos(),
+                      g.leader,
+                      EventQueue.ANY_BOOT,
+                      g.envelope(g.other, g.leader, later));
+                }));
     breaks.put(
         "L5 no client waits beyond its deadline",
         g -> {

@@ -36,14 +36,13 @@ class ClusterTest {
   void a_reply_larger_than_a_frame_arrives_promptly_through_any_member() {
     byte[] large = new byte[2 << 20];
     Cluster group =
-        RaftTestKit.of(
-                () ->
-                    new Ledger() {
-                      @Override
-                      public byte[] apply(long index, byte[] command) {
-                        return large;
-                      }
-                    })
+        RaftTestKit.of(() ->
+                new Ledger() {
+                  @Override
+                  public byte[] apply(long index, byte[] command) {
+                    return large;
+                  }
+                })
             .start();
     group.awaitLeader();
     group.awaitConverged();

@@ -310,11 +310,10 @@ final class DowningSwarm {
     List<SimulatedClusterNode> seeds =
         nodes.values().stream()
             .filter(one -> !joinsOnlyVoters || one.machine instanceof MemberMachine)
-            .filter(
-                one ->
-                    (calm && !joinsOnlyVoters)
-                        ? one.mayRun()
-                        : one.isAlive() && one.agent.state() != NodeAgent.State.ENDED)
+            .filter(one ->
+                (calm && !joinsOnlyVoters)
+                    ? one.mayRun()
+                    : one.isAlive() && one.agent.state() != NodeAgent.State.ENDED)
             .toList();
     boolean isAlone = seeds.isEmpty() || (!calm && random.nextInt(8) == 0);
     SimulatedClusterNode node =

@@ -259,15 +259,14 @@ final class IdentitySwarm {
     member.start();
     absent.forEach(SimulatedMember::start);
 
-    faults(
-        () -> {
-          SimulatedMember any =
-              random.nextBoolean() ? member : absent.get(random.nextInt(absent.size()));
-          if (random.nextInt(3) == 0) {
-            any.crash();
-            any.start();
-          }
-        });
+    faults(() -> {
+      SimulatedMember any =
+          random.nextBoolean() ? member : absent.get(random.nextInt(absent.size()));
+      if (random.nextInt(3) == 0) {
+        any.crash();
+        any.start();
+      }
+    });
 
     world.calm();
     holders.stream().filter(node -> !node.isRunning()).forEach(SimulatedMember::start);
@@ -301,10 +300,9 @@ final class IdentitySwarm {
     member.start();
     must("the member learns of its loss", member::knowsItsLoss);
 
-    faults(
-        () -> {
-          member.crash();
-          member.start();
-        });
+    faults(() -> {
+      member.crash();
+      member.start();
+    });
   }
 }

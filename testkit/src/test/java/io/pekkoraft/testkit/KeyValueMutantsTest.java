@@ -120,21 +120,20 @@ class KeyValueMutantsTest {
     assertCaught(
         "hands out the reply of the read before",
         "not linearizable",
-        withFaultyClient(
-            honest ->
-                (node, request, callback) ->
-                    honest.ask(
-                        node,
-                        request,
-                        (outcome, reply) -> {
-                          KeyValueReply before = last[0];
-                          if (reply instanceof KeyValueReply.Value) {
-                            last[0] = reply;
-                            callback.onOutcome(outcome, before == null ? reply : before);
-                          } else {
-                            callback.onOutcome(outcome, reply);
-                          }
-                        })));
+        withFaultyClient(honest ->
+            (node, request, callback) ->
+                honest.ask(
+                    node,
+                    request,
+                    (outcome, reply) -> {
+                      KeyValueReply before = last[0];
+                      if (reply instanceof KeyValueReply.Value) {
+                        last[0] = reply;
+                        callback.onOutcome(outcome, before == null ? reply : before);
+                      } else {
+                        callback.onOutcome(outcome, reply);
+                      }
+                    })));
   }
 
   // --- bugs in the members

@@ -75,12 +75,9 @@ final class KeyValueSwarm {
         CheckedSimulator.of(size, settings(random), random.nextBoolean() ? 0.1 : 0, seed, replay);
     simulation
         .workload()
-        .runApplication(
-            () ->
-                new ApplicationState(
-                    variant.machines().get(),
-                    machine -> ((KeyValueMachine) machine).stateHash(),
-                    1));
+        .runApplication(() ->
+            new ApplicationState(
+                variant.machines().get(), machine -> ((KeyValueMachine) machine).stateHash(), 1));
     variant.tamper().accept(simulation);
     @Nullable KeyValueOracle oracle =
         variant.oracle() ? new KeyValueOracle(Invariants.of(simulation)) : null;

@@ -118,11 +118,10 @@ class MembershipOrdersTest {
           Duration.ofSeconds(20),
           () ->
               rest.stream()
-                  .anyMatch(
-                      name ->
-                          cluster.member(name).isLeader()
-                              && !cluster.configuration().isJoint()
-                              && cluster.member(name).state().isConfigurationCommitted()));
+                  .anyMatch(name ->
+                      cluster.member(name).isLeader()
+                          && !cluster.configuration().isJoint()
+                          && cluster.member(name).state().isConfigurationCommitted()));
       cluster.commit(cluster.awaitLeaderAmong(rest));
       return cluster.configuration();
     }

@@ -93,11 +93,10 @@ final class NewGroupVersionTest {
     String leader = elected(cluster);
     List<Operation> operations =
         IntStream.range(0, 40)
-            .mapToObj(
-                number -> {
-                  cluster.elapse(1);
-                  return cluster.propose(leader, new byte[] {(byte) number}, TIMEOUT);
-                })
+            .mapToObj(number -> {
+              cluster.elapse(1);
+              return cluster.propose(leader, new byte[] {(byte) number}, TIMEOUT);
+            })
             .toList();
     assertThat(operations).allMatch(operation -> version(cluster, operation) == 2);
     assertThat(operations).map(operation -> operation.committed().index()).isSorted();

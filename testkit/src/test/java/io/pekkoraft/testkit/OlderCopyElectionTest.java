@@ -179,11 +179,10 @@ class OlderCopyElectionTest {
     simulation
         .network()
         .rules()
-        .lose(
-            sent ->
-                sent.header().from().equals(absent.id())
-                    && !(sent.message() instanceof LogEndReport
-                        || sent.message() instanceof Acknowledged));
+        .lose(sent ->
+            sent.header().from().equals(absent.id())
+                && !(sent.message() instanceof LogEndReport
+                    || sent.message() instanceof Acknowledged));
     absent.resume();
 
     simulation.elapse(SECOND.multipliedBy(20));
@@ -301,10 +300,8 @@ class OlderCopyElectionTest {
     simulation
         .network()
         .rules()
-        .lose(
-            sent ->
-                sent.message() instanceof AppendEntries
-                    && sent.header().to().equals(restored.id()));
+        .lose(sent ->
+            sent.message() instanceof AppendEntries && sent.header().to().equals(restored.id()));
 
     restored.start();
     simulation.elapse(SECOND.multipliedBy(3));

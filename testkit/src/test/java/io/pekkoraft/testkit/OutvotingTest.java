@@ -97,12 +97,10 @@ class OutvotingTest {
     RaftTestKit kit =
         seed % 2 == 0
             ? RaftTestKit.of(Machine::new)
-            : RaftTestKit.onDisk(
-                disk ->
-                    new StoringMachine(
-                        stores.computeIfAbsent(
-                            disk,
-                            any -> new AtomicReference<>(new StoringMachine.Commit(0, null)))));
+            : RaftTestKit.onDisk(disk ->
+                new StoringMachine(
+                    stores.computeIfAbsent(
+                        disk, any -> new AtomicReference<>(new StoringMachine.Commit(0, null)))));
     cluster =
         kit.comparedBy(Machine.class, any -> 0).commands(any -> new byte[20]).seed(seed).start();
     lead(seed % 3 == 0 ? c : a);

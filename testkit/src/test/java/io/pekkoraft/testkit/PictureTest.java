@@ -157,18 +157,17 @@ class PictureTest {
 
   @Test
   void a_failing_seed_is_run_again_and_the_failure_names_the_picture_file() throws IOException {
-    assertThatThrownBy(
-            () ->
-                Pictures.ofSimulator(
-                    "mutant of PictureTest",
-                    prepare ->
-                        FaultSwarm.run(
-                            1,
-                            "seed 1",
-                            simulation -> {
-                              simulation.tampering().confirmEarly();
-                              prepare.accept(simulation);
-                            })))
+    assertThatThrownBy(() ->
+            Pictures.ofSimulator(
+                "mutant of PictureTest",
+                prepare ->
+                    FaultSwarm.run(
+                        1,
+                        "seed 1",
+                        simulation -> {
+                          simulation.tampering().confirmEarly();
+                          prepare.accept(simulation);
+                        })))
         .isInstanceOfSatisfying(
             InvariantViolation.class,
             violation -> {

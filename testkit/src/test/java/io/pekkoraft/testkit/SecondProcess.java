@@ -65,14 +65,13 @@ final class SecondProcess {
   private void commit(List<SimulatedMember> at) {
     List<Operation> writes = new ArrayList<>();
     long[] nextNanos = {simulation.nowNanos()};
-    must(
-        () -> {
-          if (simulation.nowNanos() >= nextNanos[0]) {
-            nextNanos[0] = simulation.nowNanos() + SECOND.toNanos() / 2;
-            at.forEach(node -> writes.add(simulation.operations().propose(node, 16, SECOND)));
-          }
-          return writes.stream().anyMatch(write -> write.outcome() instanceof Outcome.Committed);
-        });
+    must(() -> {
+      if (simulation.nowNanos() >= nextNanos[0]) {
+        nextNanos[0] = simulation.nowNanos() + SECOND.toNanos() / 2;
+        at.forEach(node -> writes.add(simulation.operations().propose(node, 16, SECOND)));
+      }
+      return writes.stream().anyMatch(write -> write.outcome() instanceof Outcome.Committed);
+    });
   }
 
   private void must(BooleanSupplier condition) {

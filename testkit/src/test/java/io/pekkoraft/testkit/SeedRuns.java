@@ -98,9 +98,8 @@ final class SeedRuns {
 
   private String report() {
     StringBuilder report = new StringBuilder();
-    failedSeeds.forEach(
-        (invariant, seed) ->
-            report.append("seed ").append(seed).append(": ").append(invariant).append('\n'));
+    failedSeeds.forEach((invariant, seed) ->
+        report.append("seed ").append(seed).append(": ").append(invariant).append('\n'));
     long seed = failedSeeds.values().iterator().next();
     Shrinker.Failure found = Shrinker.failure(Plan.of(seed), simulation -> {});
     if (found == null) {

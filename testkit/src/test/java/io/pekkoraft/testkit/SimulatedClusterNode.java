@@ -70,14 +70,13 @@ final class SimulatedClusterNode implements ClusterPort {
       }
     }
     seed.learn(id, Status.MEMBER);
-    seed.view.forEach(
-        (node, status) -> {
-          if (status == Status.REMOVED) {
-            view.put(node, status); // Pekko tells a new node nothing about earlier members.
-          } else {
-            learn(node, status);
-          }
-        });
+    seed.view.forEach((node, status) -> {
+      if (status == Status.REMOVED) {
+        view.put(node, status); // Pekko tells a new node nothing about earlier members.
+      } else {
+        learn(node, status);
+      }
+    });
   }
 
   boolean isAlive() {

@@ -109,12 +109,9 @@ class StaleGrantTest {
     SnapshotDescriptor snapshot =
         new SnapshotDescriptor(
             new LogPosition(term, 100), 1, cluster.simulator().configuration(), "100-1", 64, "0");
-    staleGrantAfter(
-        () ->
-            cluster.inject(
-                leader,
-                asker,
-                new InstallSnapshot(term, snapshot, 0, new Bytes(new byte[32]), 1, 0)));
+    staleGrantAfter(() ->
+        cluster.inject(
+            leader, asker, new InstallSnapshot(term, snapshot, 0, new Bytes(new byte[32]), 1, 0)));
   }
 
   @Test

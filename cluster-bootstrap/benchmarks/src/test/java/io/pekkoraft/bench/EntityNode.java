@@ -62,14 +62,13 @@ final class EntityNode {
     // times the wanted number therefore leaves some to spare.
     Waiting.await("this node has " + wanted + " entities")
         .pollInterval(Duration.ofSeconds(2))
-        .until(
-            () -> {
-              boolean enough = writers.started().size() >= wanted;
-              for (int id = 0; !enough && id < 4 * wanted + 100; id++) {
-                writers.start("writer-" + id); // repeated, because Sharding may lose a message
-              }
-              return enough;
-            });
+        .until(() -> {
+          boolean enough = writers.started().size() >= wanted;
+          for (int id = 0; !enough && id < 4 * wanted + 100; id++) {
+            writers.start("writer-" + id); // repeated, because Sharding may lose a message
+          }
+          return enough;
+        });
     return new LoadProcess.Target(writers::run, this::leads);
   }
 
@@ -105,9 +104,8 @@ final class EntityNode {
 
   private boolean leads() {
     return membersOfTheJournal().stream()
-        .anyMatch(
-            member ->
-                member.status().toCompletableFuture().join().role() == RaftStatus.Role.LEADER);
+        .anyMatch(member ->
+            member.status().toCompletableFuture().join().role() == RaftStatus.Role.LEADER);
   }
 
   private List<RaftMember> membersOfTheJournal() {
@@ -124,11 +122,10 @@ final class EntityNode {
    */
   private static void follow(RaftMember member) {
     Waiting.await("another process leads the journal")
-        .until(
-            () -> {
-              member.transferLeadership(null, Duration.ofSeconds(5)).toCompletableFuture().join();
-              RaftStatus status = member.status().toCompletableFuture().join();
-              return status.role() == RaftStatus.Role.FOLLOWER && status.leader() != null;
-            });
+        .until(() -> {
+          member.transferLeadership(null, Duration.ofSeconds(5)).toCompletableFuture().join();
+          RaftStatus status = member.status().toCompletableFuture().join();
+          return status.role() == RaftStatus.Role.FOLLOWER && status.leader() != null;
+        });
   }
 }

@@ -61,13 +61,12 @@ final class LoadProcesses implements Contender, AutoCloseable {
         results.put(process, process.ask("load " + part.toLine()).thenApply(LoadResult::parse));
       }
     }
-    results.forEach(
-        (process, result) -> {
-          long writes = result.join().writes();
-          if (leads(process)) {
-            writesAtLeader += writes;
-          }
-        });
+    results.forEach((process, result) -> {
+      long writes = result.join().writes();
+      if (leads(process)) {
+        writesAtLeader += writes;
+      }
+    });
     return results.values().stream()
         .map(CompletableFuture::join)
         .reduce(LoadResult::beside)

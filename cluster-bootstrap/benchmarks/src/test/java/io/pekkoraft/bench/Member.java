@@ -130,12 +130,11 @@ final class Member implements AutoCloseable {
       var unused =
           group
               .propose(new byte[1], TIMEOUT)
-              .thenAccept(
-                  outcome -> {
-                    if (outcome instanceof Outcome.Committed) {
-                      written.complete(outcome);
-                    }
-                  });
+              .thenAccept(outcome -> {
+                if (outcome instanceof Outcome.Committed) {
+                  written.complete(outcome);
+                }
+              });
       Waiting.letPass(Duration.ofMillis(ASK_EVERY_MILLIS));
     }
   }

@@ -16,12 +16,11 @@ final class MemberHandle implements AutoCloseable {
     var unused =
         process
             .endOfOutput()
-            .thenRun(
-                () -> {
-                  IllegalStateException gone =
-                      new IllegalStateException("a member's process has ended");
-                  waiting.values().forEach(answer -> answer.completeExceptionally(gone));
-                });
+            .thenRun(() -> {
+              IllegalStateException gone =
+                  new IllegalStateException("a member's process has ended");
+              waiting.values().forEach(answer -> answer.completeExceptionally(gone));
+            });
   }
 
   /** Returns the command for a JVM with the given maximum heap. */

@@ -33,9 +33,8 @@ class OfferedCommandsTest {
     return Release.supported().stream()
         .map(release -> release.baselines().resolve("offered-settings.conf").toFile())
         .flatMap(file -> ConfigFactory.parseFile(file).getConfig("commands").entrySet().stream())
-        .map(
-            one ->
-                new Call(one.getKey(), List.of(one.getValue().unwrapped().toString().split(" "))))
+        .map(one ->
+            new Call(one.getKey(), List.of(one.getValue().unwrapped().toString().split(" "))))
         .distinct();
   }
 

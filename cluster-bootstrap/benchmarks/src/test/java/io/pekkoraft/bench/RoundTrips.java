@@ -38,22 +38,20 @@ final class RoundTrips {
     start(
         transport,
         ASKED,
-        Behaviors.receiveMessage(
-            from -> {
-              transport.recipient(from, ANSWERED).tell(self);
-              return Behaviors.same();
-            }));
+        Behaviors.receiveMessage(from -> {
+          transport.recipient(from, ANSWERED).tell(self);
+          return Behaviors.same();
+        }));
     start(
         transport,
         ANSWERED,
-        Behaviors.receiveMessage(
-            from -> {
-              CompletableFuture<ReadOutcome> first = waiting.poll();
-              if (first != null) {
-                first.complete(DONE);
-              }
-              return Behaviors.same();
-            }));
+        Behaviors.receiveMessage(from -> {
+          CompletableFuture<ReadOutcome> first = waiting.poll();
+          if (first != null) {
+            first.complete(DONE);
+          }
+          return Behaviors.same();
+        }));
   }
 
   /** Starts a receiver. Each message consists of its sender's address. */

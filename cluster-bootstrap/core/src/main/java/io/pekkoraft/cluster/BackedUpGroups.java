@@ -180,18 +180,12 @@ public final class BackedUpGroups {
       DirectoryRewrite.requireRoom(path, backups.length());
       KeptGroups kept = new KeptGroups(present, backups.groups().keySet());
       List<GroupIdentity> replaced = FormedGroups.in(path);
-      directory.replace(
-          fresh ->
-              kept.write(
-                  fresh,
-                  (data, log) ->
-                      RestoredGroups.write(
-                          backups.groups().values(),
-                          data,
-                          log,
-                          replaced,
-                          time,
-                          kept.otherNodes())));
+      directory.replace(fresh ->
+          kept.write(
+              fresh,
+              (data, log) ->
+                  RestoredGroups.write(
+                      backups.groups().values(), data, log, replaced, time, kept.otherNodes())));
     }
   }
 

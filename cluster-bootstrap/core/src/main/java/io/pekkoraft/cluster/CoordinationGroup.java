@@ -44,10 +44,8 @@ final class CoordinationGroup implements SystemGroup {
     ActorSystem<?> system = here.system();
     if (!SystemServices.isAnyEnabled(system) && !ClusterAddresses.hasCluster(system)) {
       RemoteAdmin.of(system)
-          .answerCondition(
-              () ->
-                  new LocalCondition(here, PekkoRaft.get(system), List.of(), List.of(this))
-                      .check());
+          .answerCondition(() ->
+              new LocalCondition(here, PekkoRaft.get(system), List.of(), List.of(this)).check());
     }
   }
 

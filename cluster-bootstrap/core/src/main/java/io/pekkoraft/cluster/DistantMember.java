@@ -83,13 +83,12 @@ public final class DistantMember {
    */
   public CompletionStage<RaftStatus> status(String group, Duration timeout) {
     return ask(new RemoteQuestion.Status(group), timeout)
-        .thenApply(
-            answer -> {
-              if (answer instanceof RemoteAnswer.Status status) {
-                return status.status();
-              }
-              throw missing(group, answer);
-            });
+        .thenApply(answer -> {
+          if (answer instanceof RemoteAnswer.Status status) {
+            return status.status();
+          }
+          throw missing(group, answer);
+        });
   }
 
   /**
@@ -99,13 +98,12 @@ public final class DistantMember {
    */
   public CompletionStage<Explanation> why(String group, Duration timeout) {
     return ask(new RemoteQuestion.Why(group), timeout)
-        .thenApply(
-            answer -> {
-              if (answer instanceof RemoteAnswer.Why why) {
-                return why.explanation();
-              }
-              throw missing(group, answer);
-            });
+        .thenApply(answer -> {
+          if (answer instanceof RemoteAnswer.Why why) {
+            return why.explanation();
+          }
+          throw missing(group, answer);
+        });
   }
 
   /**
@@ -117,13 +115,12 @@ public final class DistantMember {
   public CompletionStage<MembershipOutcome> changeMembers(
       String group, Configuration expected, Configuration wanted, Duration timeout) {
     return ask(new RemoteQuestion.Change(group, expected, wanted, remoteTimeout(timeout)), timeout)
-        .handle(
-            (answer, failure) -> {
-              if (failure == null && answer instanceof RemoteAnswer.Changed changed) {
-                return changed.outcome();
-              }
-              return new MembershipOutcome.Unknown(timeoutMessage(group, answer, failure));
-            });
+        .handle((answer, failure) -> {
+          if (failure == null && answer instanceof RemoteAnswer.Changed changed) {
+            return changed.outcome();
+          }
+          return new MembershipOutcome.Unknown(timeoutMessage(group, answer, failure));
+        });
   }
 
   /**
@@ -135,13 +132,12 @@ public final class DistantMember {
   public CompletionStage<TransferOutcome> transferLeadership(
       String group, @Nullable NodeId to, Duration timeout) {
     return ask(new RemoteQuestion.Transfer(group, to, remoteTimeout(timeout)), timeout)
-        .handle(
-            (answer, failure) -> {
-              if (failure == null && answer instanceof RemoteAnswer.Transferred transferred) {
-                return transferred.outcome();
-              }
-              return new TransferOutcome.Aborted(timeoutMessage(group, answer, failure));
-            });
+        .handle((answer, failure) -> {
+          if (failure == null && answer instanceof RemoteAnswer.Transferred transferred) {
+            return transferred.outcome();
+          }
+          return new TransferOutcome.Aborted(timeoutMessage(group, answer, failure));
+        });
   }
 
   private CompletionStage<RemoteAnswer> ask(RemoteQuestion question, Duration timeout) {

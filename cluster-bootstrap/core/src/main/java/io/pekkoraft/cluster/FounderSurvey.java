@@ -107,14 +107,13 @@ record FounderSurvey(
    */
   Configuration founders(String group) {
     List<Member> founders = new ArrayList<>();
-    answers.forEach(
-        (id, answer) ->
-            founders.add(
-                new Member(
-                    id,
-                    Objects.requireNonNull(answer.groups().get(group)).incarnation(),
-                    Objects.requireNonNull(addresses.get(id)),
-                    answer.witness())));
+    answers.forEach((id, answer) ->
+        founders.add(
+            new Member(
+                id,
+                Objects.requireNonNull(answer.groups().get(group)).incarnation(),
+                Objects.requireNonNull(addresses.get(id)),
+                answer.witness())));
     return new Configuration(founders);
   }
 

@@ -78,19 +78,18 @@ final class GroupForming implements RemoteAdmin.Forming {
     Map<String, RemoteAnswer.Founder> members = new TreeMap<>();
     groups
         .byName()
-        .forEach(
-            (name, member) -> {
-              Configuration founders = question.permitted().get(name);
-              if (founders != null) {
-                member.permitToForm(founders);
-              }
-              if (member.waitsWithNamedFounders()) {
-                waiting.add(name);
-              }
-              if (named.isEmpty() ? member.isOnAllProcesses() : named.contains(name)) {
-                members.put(name, member.asFounder());
-              }
-            });
+        .forEach((name, member) -> {
+          Configuration founders = question.permitted().get(name);
+          if (founders != null) {
+            member.permitToForm(founders);
+          }
+          if (member.waitsWithNamedFounders()) {
+            waiting.add(name);
+          }
+          if (named.isEmpty() ? member.isOnAllProcesses() : named.contains(name)) {
+            members.put(name, member.asFounder());
+          }
+        });
     return new RemoteAnswer.Founding(
         self.cluster(),
         self.id(),
@@ -113,11 +112,10 @@ final class GroupForming implements RemoteAdmin.Forming {
     return orFail(
         request
             .repeat(request::plan)
-            .thenCompose(
-                plan ->
-                    plan.obstacles().isEmpty() && !plan.groups().isEmpty()
-                        ? request.form(plan.groups())
-                        : CompletableFuture.completedFuture(plan)));
+            .thenCompose(plan ->
+                plan.obstacles().isEmpty() && !plan.groups().isEmpty()
+                    ? request.form(plan.groups())
+                    : CompletableFuture.completedFuture(plan)));
   }
 
   /** Implements {@link PekkoRaft#form(String, Collection, Duration)}. */
@@ -128,13 +126,12 @@ final class GroupForming implements RemoteAdmin.Forming {
 
   private CompletionStage<List<String>> orFail(CompletionStage<RemoteAnswer.Init> result) {
     return scheduler.handOver(
-        result.thenCompose(
-            last ->
-                last.obstacles().isEmpty()
-                    ? CompletableFuture.completedFuture(last.groups())
-                    : CompletableFuture.<List<String>>failedFuture(
-                        new TimeoutException(
-                            "not formed in time: " + String.join("; ", last.obstacles())))));
+        result.thenCompose(last ->
+            last.obstacles().isEmpty()
+                ? CompletableFuture.completedFuture(last.groups())
+                : CompletableFuture.<List<String>>failedFuture(
+                    new TimeoutException(
+                        "not formed in time: " + String.join("; ", last.obstacles())))));
   }
 
   /** The state of one request. Its steps never run concurrently. */
@@ -178,34 +175,32 @@ final class GroupForming implements RemoteAdmin.Forming {
         CompletableFuture<RemoteAnswer.Init> result) {
       var unused =
           step.get()
-              .whenComplete(
-                  (last, failure) -> {
-                    if (failure != null) {
-                      result.completeExceptionally(failure);
-                    } else if (last.obstacles().isEmpty()
-                        || left().compareTo(PAUSE.multipliedBy(2)) < 0
-                        || !scheduler.schedule(PAUSE, () -> repeat(step, result))) {
-                      result.complete(last);
-                    }
-                  });
+              .whenComplete((last, failure) -> {
+                if (failure != null) {
+                  result.completeExceptionally(failure);
+                } else if (last.obstacles().isEmpty()
+                    || left().compareTo(PAUSE.multipliedBy(2)) < 0
+                    || !scheduler.schedule(PAUSE, () -> repeat(step, result))) {
+                  result.complete(last);
+                }
+              });
     }
 
     /** Finds out which groups could be formed, without giving permission to form any. */
     CompletionStage<RemoteAnswer.Init> plan() {
       return survey(List.of())
-          .thenApply(
-              survey -> {
-                List<String> named = survey.withNamedFounders();
-                Set<String> all = new TreeSet<>(survey.silences().isEmpty() ? named : List.of());
-                survey.unformed().stream().filter(survey::canForm).forEach(all::add);
-                List<String> formable = List.copyOf(all);
-                List<String> obstacles = new ArrayList<>(survey.obstacles(survey.unformed()));
-                survey.answers().values().stream()
-                    .filter(answer -> answer.groups().isEmpty() && named.isEmpty())
-                    .forEach(
-                        answer -> obstacles.add("'" + answer.node() + "' has not started a group"));
-                return result(formable, obstacles, survey.backups(formable));
-              });
+          .thenApply(survey -> {
+            List<String> named = survey.withNamedFounders();
+            Set<String> all = new TreeSet<>(survey.silences().isEmpty() ? named : List.of());
+            survey.unformed().stream().filter(survey::canForm).forEach(all::add);
+            List<String> formable = List.copyOf(all);
+            List<String> obstacles = new ArrayList<>(survey.obstacles(survey.unformed()));
+            survey.answers().values().stream()
+                .filter(answer -> answer.groups().isEmpty() && named.isEmpty())
+                .forEach(
+                    answer -> obstacles.add("'" + answer.node() + "' has not started a group"));
+            return result(formable, obstacles, survey.backups(formable));
+          });
     }
 
     CompletionStage<RemoteAnswer.Init> form(List<String> wanted) {
@@ -243,12 +238,11 @@ final class GroupForming implements RemoteAdmin.Forming {
       }
       survey
           .uninitialized()
-          .forEach(
-              (id, directory) -> {
-                if (initialized.contains(directory.incarnation())) {
-                  obstacles.add("'" + id + "' has not recorded this in its data directory yet");
-                }
-              });
+          .forEach((id, directory) -> {
+            if (initialized.contains(directory.incarnation())) {
+              obstacles.add("'" + id + "' has not recorded this in its data directory yet");
+            }
+          });
       return result(wanted.stream().filter(survey::exists).toList(), obstacles, List.of());
     }
 
@@ -290,15 +284,14 @@ final class GroupForming implements RemoteAdmin.Forming {
         asked.add(
             RemoteAdmin.of(here.system())
                 .ask(address, question, askTimeout)
-                .handle(
-                    (answer, failure) -> {
-                      if (answer instanceof RemoteAnswer.Founding founder && isOf(id, founder)) {
-                        answers.put(id, founder);
-                      } else {
-                        silences.put(id, silence(id, address, answer != null));
-                      }
-                      return Done.done();
-                    })
+                .handle((answer, failure) -> {
+                  if (answer instanceof RemoteAnswer.Founding founder && isOf(id, founder)) {
+                    answers.put(id, founder);
+                  } else {
+                    silences.put(id, silence(id, address, answer != null));
+                  }
+                  return Done.done();
+                })
                 .toCompletableFuture());
       }
       return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))

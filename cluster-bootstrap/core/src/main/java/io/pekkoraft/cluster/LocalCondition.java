@@ -33,11 +33,10 @@ record LocalCondition(
     // The health check runs on another thread, because it can start groups and that blocks.
     CompletableFuture<RemoteAnswer.Condition> checked =
         CompletableFuture.supplyAsync(raft::health, Completions.of(here.system()).executor())
-            .thenCompose(
-                health ->
-                    health.thenCombine(
-                        members(),
-                        (own, members) -> describe(own.ready() ? "" : own.reason(), members)))
+            .thenCompose(health ->
+                health.thenCombine(
+                    members(),
+                    (own, members) -> describe(own.ready() ? "" : own.reason(), members)))
             .exceptionally(
                 failure -> describe("its health check fails with " + failure.getCause(), Map.of()));
     return Deadlines.complete(
@@ -98,13 +97,12 @@ record LocalCondition(
     Set<String> all = new TreeSet<>(cluster);
     all.addAll(members.isEmpty() ? here.book().addresses().values() : members.keySet());
     return all.stream()
-        .map(
-            address ->
-                new RemoteAnswer.Peer(
-                    address,
-                    members.getOrDefault(address, ""),
-                    cluster.contains(address),
-                    unreachable.contains(address)))
+        .map(address ->
+            new RemoteAnswer.Peer(
+                address,
+                members.getOrDefault(address, ""),
+                cluster.contains(address),
+                unreachable.contains(address)))
         .toList();
   }
 }

@@ -262,11 +262,10 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       WalStores logs = WalStores.get(system.classicSystem());
       system
           .classicSystem()
-          .registerOnTermination(
-              () -> {
-                logs.closeAll();
-                release(data);
-              });
+          .registerOnTermination(() -> {
+            logs.closeAll();
+            release(data);
+          });
     } catch (RejectedExecutionException terminated) {
       release(data);
       throw terminated;

@@ -240,12 +240,10 @@ public final class LostMajority implements AutoCloseable {
             .map(name -> PartitionNames.ofGroup(name).whole())
             .collect(Collectors.toSet());
     return PartitionNames.missingSiblings(names).stream()
-        .filter(
-            missing -> {
-              String whole = PartitionNames.ofGroup(missing).whole();
-              return journals.contains(whole)
-                  || names.contains(PartitionNames.placementGroupOf(whole));
-            })
+        .filter(missing -> {
+          String whole = PartitionNames.ofGroup(missing).whole();
+          return journals.contains(whole) || names.contains(PartitionNames.placementGroupOf(whole));
+        })
         .toList();
   }
 

@@ -109,19 +109,17 @@ final class ProcessMembership {
     GroupResult notStarted = new GroupResult(Status.NOT_DONE, NOT_STARTED);
     held.forEach(name -> results.put(name, CompletableFuture.completedFuture(notStarted)));
     new TreeMap<>(groups.byName())
-        .forEach(
-            (name, member) -> {
-              UnaryOperator<Configuration> ofGroup = present -> edit.apply(member, present);
-              results.put(name, new GroupChange(member, ofGroup, removesSelf).change(timeout));
-            });
+        .forEach((name, member) -> {
+          UnaryOperator<Configuration> ofGroup = present -> edit.apply(member, present);
+          results.put(name, new GroupChange(member, ofGroup, removesSelf).change(timeout));
+        });
     CompletionStage<MembershipReport> report =
         CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
-            .thenApply(
-                all -> {
-                  Map<String, GroupResult> byGroup = new TreeMap<>();
-                  results.forEach((name, result) -> byGroup.put(name, result.getNow(null)));
-                  return new MembershipReport(byGroup);
-                });
+            .thenApply(all -> {
+              Map<String, GroupResult> byGroup = new TreeMap<>();
+              results.forEach((name, result) -> byGroup.put(name, result.getNow(null)));
+              return new MembershipReport(byGroup);
+            });
     return Completions.of(here.system()).handOver(report);
   }
 
@@ -170,11 +168,10 @@ final class ProcessMembership {
       return Deadlines.fail(
               here.system(), status, timeout, "this process's member has not answered")
           .thenCompose(own -> attempt(own, endNanos))
-          .exceptionally(
-              failure ->
-                  MembersResponse.notDone(
-                      Cause.REFUSED,
-                      Objects.requireNonNullElse(failure.getCause(), failure).toString()))
+          .exceptionally(failure ->
+              MembersResponse.notDone(
+                  Cause.REFUSED,
+                  Objects.requireNonNullElse(failure.getCause(), failure).toString()))
           .thenApply(response -> outcomeOf(response, timeout));
     }
 

@@ -40,12 +40,11 @@ public final class ReadinessCheck implements Supplier<CompletionStage<Boolean>> 
   static CompletionStage<Boolean> require(ActorSystem system, Predicate<RaftHealth> condition) {
     return PekkoRaft.get(Adapter.toTyped(system))
         .health()
-        .thenApply(
-            health -> {
-              if (!condition.test(health)) {
-                throw new IllegalStateException(health.reason());
-              }
-              return true;
-            });
+        .thenApply(health -> {
+          if (!condition.test(health)) {
+            throw new IllegalStateException(health.reason());
+          }
+          return true;
+        });
   }
 }

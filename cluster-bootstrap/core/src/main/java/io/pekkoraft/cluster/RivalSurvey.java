@@ -126,13 +126,12 @@ final class RivalSurvey {
       return CompletableFuture.completedFuture(false);
     }
     return ask(process, new RemoteQuestion.Inventory())
-        .thenApply(
-            answer ->
-                answer instanceof RemoteAnswer.Inventory stored
-                    && Stream.concat(
-                            stored.idle().stream(),
-                            stored.replicas().stream().map(replica -> replica.group().group()))
-                        .anyMatch(notRunning::contains));
+        .thenApply(answer ->
+            answer instanceof RemoteAnswer.Inventory stored
+                && Stream.concat(
+                        stored.idle().stream(),
+                        stored.replicas().stream().map(replica -> replica.group().group()))
+                    .anyMatch(notRunning::contains));
   }
 
   private CompletionStage<RemoteAnswer> ask(String process, RemoteQuestion question) {

@@ -50,9 +50,8 @@ final class ShutdownOrder {
         () ->
             ending
                 .leave(handOver.dividedBy(2))
-                .thenCompose(
-                    done ->
-                        transferAll(GroupLogs.of(system), ending.groups(), handOver.dividedBy(2))));
+                .thenCompose(done ->
+                    transferAll(GroupLogs.of(system), ending.groups(), handOver.dividedBy(2))));
     String last = CoordinatedShutdown.PhaseBeforeActorSystemTerminate();
     Duration stop = timeout(shutdown, last);
     shutdown.addTask(
@@ -81,17 +80,16 @@ final class ShutdownOrder {
         group ->
             group
                 .transferLeadership(null, timeout)
-                .thenApply(
-                    outcome -> {
-                      if (!(outcome instanceof TransferOutcome.NotLeader)) {
-                        logs.log(
-                            LOG,
-                            Level.INFO,
-                            group.identity().group(),
-                            "handing over the leadership: " + outcome);
-                      }
-                      return Done.done();
-                    }));
+                .thenApply(outcome -> {
+                  if (!(outcome instanceof TransferOutcome.NotLeader)) {
+                    logs.log(
+                        LOG,
+                        Level.INFO,
+                        group.identity().group(),
+                        "handing over the leadership: " + outcome);
+                  }
+                  return Done.done();
+                }));
   }
 
   /** A stop that the application has begun keeps its own timeout, so the wait needs a deadline. */
@@ -102,15 +100,14 @@ final class ShutdownOrder {
         groups,
         group ->
             Deadlines.fail(system, group.stop(timeout).toCompletableFuture().copy(), timeout)
-                .exceptionally(
-                    slow -> {
-                      logs.log(
-                          LOG,
-                          Level.WARN,
-                          group.identity().group(),
-                          "a member did not stop cleanly: " + slow);
-                      return Done.done();
-                    }));
+                .exceptionally(slow -> {
+                  logs.log(
+                      LOG,
+                      Level.WARN,
+                      group.identity().group(),
+                      "a member did not stop cleanly: " + slow);
+                  return Done.done();
+                }));
   }
 
   private static CompletionStage<Done> each(

@@ -38,13 +38,12 @@ final class TerminationHook {
 
   /** The guardian watches this actor, and continues the termination when it stops. */
   private static Behavior<Object> waiting(Supplier<CompletionStage<Done>> task) {
-    return Behaviors.receive(
-        (context, message) -> {
-          if (message instanceof Done) {
-            return Behaviors.stopped();
-          }
-          context.pipeToSelf(task.get(), (done, failure) -> Done.done());
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, message) -> {
+      if (message instanceof Done) {
+        return Behaviors.stopped();
+      }
+      context.pipeToSelf(task.get(), (done, failure) -> Done.done());
+      return Behaviors.same();
+    });
   }
 }

@@ -32,11 +32,10 @@ final class LeaseSession {
     return CompletableFuture.supplyAsync(
             () -> ApplicationSession.direct(PekkoRaft.get(Adapter.toTyped(system)).session()),
             system.dispatchers().lookup(DISPATCHER))
-        .whenComplete(
-            (session, failure) -> {
-              if (failure != null) {
-                LOG.error("no lease can be acquired: the session could not be started", failure);
-              }
-            });
+        .whenComplete((session, failure) -> {
+          if (failure != null) {
+            LOG.error("no lease can be acquired: the session could not be started", failure);
+          }
+        });
   }
 }

@@ -204,12 +204,11 @@ public final class RaftLease extends Lease {
         lastOperation
             .handleAsync((ended, failure) -> operation.get(), executor)
             .thenCompose(stage -> stage)
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(failures.unknown("failed", failure));
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failures.unknown("failed", failure));
+              }
+            });
   }
 
   // --- acquire
@@ -410,12 +409,11 @@ public final class RaftLease extends Lease {
     }
     return session()
         .release(name, settings.ownerName(), timeout)
-        .whenComplete(
-            (certain, failure) -> {
-              if (!Boolean.TRUE.equals(certain)) {
-                giveBackLater(calls, timeout);
-              }
-            });
+        .whenComplete((certain, failure) -> {
+          if (!Boolean.TRUE.equals(certain)) {
+            giveBackLater(calls, timeout);
+          }
+        });
   }
 
   private void giveBackLater(long calls, Duration pause) {

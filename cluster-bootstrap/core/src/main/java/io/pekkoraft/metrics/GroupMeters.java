@@ -223,9 +223,8 @@ final class GroupMeters implements NodeObserver {
   private static List<Row<?>> rows(
       List<MemberProgress> members, ToDoubleFunction<MemberProgress> value) {
     return members.stream()
-        .<Row<?>>map(
-            member ->
-                Row.of(Tags.of("member", member.member().toString()), value.applyAsDouble(member)))
+        .<Row<?>>map(member ->
+            Row.of(Tags.of("member", member.member().toString()), value.applyAsDouble(member)))
         .toList();
   }
 

@@ -154,11 +154,10 @@ public final class RaftMetrics {
             member
                 .get()
                 .why()
-                .thenAccept(
-                    why -> {
-                      meters.update(why);
-                      counts.update(why.status(), meters.isAsleep());
-                    });
+                .thenAccept(why -> {
+                  meters.update(why);
+                  counts.update(why.status(), meters.isAsleep());
+                });
       } else if (polls % POLLS_FOR_OTHERS == 0) {
         var unused =
             member.get().status().thenAccept(status -> counts.update(status, meters.isAsleep()));

@@ -30,24 +30,22 @@ final class MinimumMembers {
    * remain in that state after another node has crashed.
    */
   static Behavior<ClusterEvent.MemberEvent> await(Runnable action) {
-    return Behaviors.setup(
-        context -> {
-          Cluster cluster = Cluster.get(context.getSystem());
-          cluster.subscribe(
-              Adapter.toClassic(context.getSelf()),
-              ClusterEvent.initialStateAsEvents(),
-              ClusterEvent.MemberUp.class,
-              ClusterEvent.MemberWeaklyUp.class);
-          return Behaviors.receiveMessage(
-              event -> {
-                if (!event.member().uniqueAddress().equals(cluster.selfUniqueAddress())) {
-                  return Behaviors.same();
-                }
-                action.run();
-                // Do not stop the actor, because Cluster events that are still on their way to it
-                // would be logged as dead letters.
-                return Behaviors.ignore();
-              });
-        });
+    return Behaviors.setup(context -> {
+      Cluster cluster = Cluster.get(context.getSystem());
+      cluster.subscribe(
+          Adapter.toClassic(context.getSelf()),
+          ClusterEvent.initialStateAsEvents(),
+          ClusterEvent.MemberUp.class,
+          ClusterEvent.MemberWeaklyUp.class);
+      return Behaviors.receiveMessage(event -> {
+        if (!event.member().uniqueAddress().equals(cluster.selfUniqueAddress())) {
+          return Behaviors.same();
+        }
+        action.run();
+        // Do not stop the actor, because Cluster events that are still on their way to it
+        // would be logged as dead letters.
+        return Behaviors.ignore();
+      });
+    });
   }
 }

@@ -132,15 +132,14 @@ public final class RaftSingletonActor<M> {
    * as fatal for the process.
    */
   Behavior<M> behavior(FencingToken token) {
-    return Behaviors.setup(
-        context ->
-            UserCode.call(
-                () -> factory.apply(token),
-                thrown -> {
-                  throw thrown instanceof RuntimeException unchecked
-                      ? unchecked
-                      : new IllegalStateException(
-                          "the factory of the singleton '" + name + "' threw", thrown);
-                }));
+    return Behaviors.setup(context ->
+        UserCode.call(
+            () -> factory.apply(token),
+            thrown -> {
+              throw thrown instanceof RuntimeException unchecked
+                  ? unchecked
+                  : new IllegalStateException(
+                      "the factory of the singleton '" + name + "' threw", thrown);
+            }));
   }
 }

@@ -119,15 +119,12 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       ActorRef<Object> proxy,
       SingletonCounters counters,
       boolean isPinned) {
-    return Behaviors.setup(
-        context -> {
-          PauseBudget budget = PauseBudget.of(context.getSystem());
-          Tenure.Local local = new Tenure.Local(context.getSelf(), proxy, budget, counters);
-          return Behaviors.withTimers(
-              timers ->
-                  new SingletonHost<>(
-                      context, timers, singleton, session, isCutOff, local, isPinned));
-        });
+    return Behaviors.setup(context -> {
+      PauseBudget budget = PauseBudget.of(context.getSystem());
+      Tenure.Local local = new Tenure.Local(context.getSelf(), proxy, budget, counters);
+      return Behaviors.withTimers(timers ->
+          new SingletonHost<>(context, timers, singleton, session, isCutOff, local, isPinned));
+    });
   }
 
   @Override

@@ -138,14 +138,12 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       BooleanSupplier mayAct,
       Local local,
       BiConsumer<ActorRef<Object>, InstanceQueue> onReady) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  Tenure<M> tenure = new Tenure<>(context, timers, singleton, token, mayAct, local);
-                  onReady.accept(context.getSelf(), tenure.queue);
-                  return tenure;
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          Tenure<M> tenure = new Tenure<>(context, timers, singleton, token, mayAct, local);
+          onReady.accept(context.getSelf(), tenure.queue);
+          return tenure;
+        }));
   }
 
   @Override

@@ -61,11 +61,10 @@ final class TokenSource implements Extension {
     String name = "fencing-token/" + session.id().life() + "/" + draws++;
     session
         .acquire(name, "", TIMEOUT, TIMEOUT, lost -> {})
-        .thenAccept(
-            answer -> {
-              session.release(name, "", TIMEOUT);
-              receivers.forEach(receiver -> receiver.accept(answer));
-              draw();
-            });
+        .thenAccept(answer -> {
+          session.release(name, "", TIMEOUT);
+          receivers.forEach(receiver -> receiver.accept(answer));
+          draw();
+        });
   }
 }

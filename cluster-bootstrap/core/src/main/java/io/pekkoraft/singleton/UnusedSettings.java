@@ -83,9 +83,8 @@ final class UnusedSettings {
     String top = key.replaceFirst("^/", "").split("/", -1)[0];
     return top.startsWith("singleton")
         && Stream.of("singletonManager" + name, "singletonProxy" + name + "-no-dc")
-            .anyMatch(
-                actor ->
-                    top.endsWith("*") ? actor.startsWith(top.replace("*", "")) : actor.equals(top));
+            .anyMatch(actor ->
+                top.endsWith("*") ? actor.startsWith(top.replace("*", "")) : actor.equals(top));
   }
 
   /**

@@ -77,11 +77,10 @@ final class BlockingCallbackTest {
     system
         .dispatchers()
         .lookup(DispatcherSelector.fromConfig(RaftNode.DISPATCHER))
-        .execute(
-            () -> {
-              held.complete(true);
-              goOn.join();
-            });
+        .execute(() -> {
+          held.complete(true);
+          goOn.join();
+        });
     held.join();
     try {
       requests.run();
@@ -137,12 +136,11 @@ final class BlockingCallbackTest {
           stages.put("health", raft.health());
           stages.put("remote status", DistantMember.at(system, address).status("shared", TIMEOUT));
           Thread test = Thread.currentThread();
-          stages.forEach(
-              (name, stage) -> {
-                CompletableFuture<Outcome> inner = new CompletableFuture<>();
-                nested.put(name, inner);
-                var unused = stage.whenComplete((any, failure) -> block(test, group, inner));
-              });
+          stages.forEach((name, stage) -> {
+            CompletableFuture<Outcome> inner = new CompletableFuture<>();
+            nested.put(name, inner);
+            var unused = stage.whenComplete((any, failure) -> block(test, group, inner));
+          });
         });
 
     for (Map.Entry<String, CompletableFuture<Outcome>> one : nested.entrySet()) {
@@ -264,11 +262,10 @@ final class BlockingCallbackTest {
         () ->
             group
                 .propose(COMMAND, TIMEOUT)
-                .thenRun(
-                    () -> {
-                      threads.add(Thread.currentThread().getName());
-                      called.countDown();
-                    }));
+                .thenRun(() -> {
+                  threads.add(Thread.currentThread().getName());
+                  called.countDown();
+                }));
     assertThat(called.await(TIMEOUT.toSeconds(), SECONDS)).isTrue();
     assertThat(threads).singleElement().asString().contains("state-machine-dispatcher");
     assertRequestTimesOut(system, group);

@@ -115,11 +115,10 @@ class DefaultJournalTest {
       CompletableFuture<String> result = new CompletableFuture<>();
       Props props = Props.create(AbstractPersistentActor.class, () -> recovering(plugin, result));
       kit.spawn(
-          Behaviors.setup(
-              context -> {
-                Adapter.actorOf(context, props);
-                return Behaviors.empty();
-              }));
+          Behaviors.setup(context -> {
+            Adapter.actorOf(context, props);
+            return Behaviors.empty();
+          }));
       assertThat(result).succeedsWithin(Duration.ofSeconds(60));
       return result.join();
     } finally {

@@ -77,11 +77,10 @@ class DeletedGroupFilesTest {
     try (Survivor survivor = Survivor.open(data, out)) {
       assertThat(survivor.parts())
           .singleElement()
-          .satisfies(
-              part -> {
-                assertThat(part.group().incarnation()).isEqualTo(epoch);
-                assertThat(part.whole()).isTrue();
-              });
+          .satisfies(part -> {
+            assertThat(part.group().incarnation()).isEqualTo(epoch);
+            assertThat(part.whole()).isTrue();
+          });
       owner = survivor.owner();
     }
 

@@ -69,11 +69,10 @@ class DifferentResultsTest {
               members.values().stream()
                   .map(DifferentResultsTest::status)
                   .filter(status -> status.role() == RaftStatus.Role.LEADER)
-                  .anyMatch(
-                      status ->
-                          status.progress().stream()
-                              .mapToLong(MemberProgress::differsAt)
-                              .anyMatch(at -> at == expected)));
+                  .anyMatch(status ->
+                      status.progress().stream()
+                          .mapToLong(MemberProgress::differsAt)
+                          .anyMatch(at -> at == expected)));
       assertThat(Systems.count(first, "more")).isPositive(); // the group goes on
     }
   }

@@ -128,13 +128,12 @@ class DiscoveryTest {
             .succeedsWithin(Duration.ofSeconds(21))
             .isInstanceOf(Outcome.Committed.class);
         assertThat(DistantGroup.find(systems.running("client"), "coordination"))
-            .extracting(
-                other ->
-                    other
-                        .propose(new byte[1], Duration.ofSeconds(1))
-                        .toCompletableFuture()
-                        .join()
-                        .toString())
+            .extracting(other ->
+                other
+                    .propose(new byte[1], Duration.ofSeconds(1))
+                    .toCompletableFuture()
+                    .join()
+                    .toString())
             .asString()
             .contains("no member of the group 'coordination' runs at");
       }

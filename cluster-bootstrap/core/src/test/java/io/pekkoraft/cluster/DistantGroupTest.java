@@ -429,14 +429,13 @@ class DistantGroupTest {
           system ->
               Transport.of(system)
                   .start(
-                      Behaviors.<ClientEnvelope>receiveMessage(
-                          said -> {
-                            heard.add(said);
-                            if (said.fromClient()) {
-                              atB.tell(new ClientEnvelope(a, said.client(), false, 7, null));
-                            }
-                            return Behaviors.same();
-                          }),
+                      Behaviors.<ClientEnvelope>receiveMessage(said -> {
+                        heard.add(said);
+                        if (said.fromClient()) {
+                          atB.tell(new ClientEnvelope(a, said.client(), false, 7, null));
+                        }
+                        return Behaviors.same();
+                      }),
                       clients,
                       Props.empty(),
                       ClientEnvelope.class,

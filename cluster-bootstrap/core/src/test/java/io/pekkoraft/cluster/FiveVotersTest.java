@@ -27,10 +27,9 @@ class FiveVotersTest {
       group
           .cluster
           .network()
-          .hold(
-              flight ->
-                  List.of("d", "e").contains(flight.to().name())
-                      && flight.peerMessage() instanceof PeerMessage.AppendEntries);
+          .hold(flight ->
+              List.of("d", "e").contains(flight.to().name())
+                  && flight.peerMessage() instanceof PeerMessage.AppendEntries);
       group.restartOnEmptyDisk("d");
       group.restartOnEmptyDisk("e");
       group.awaitMembers("a", "a, b, c, d (learns), e (learns)");

@@ -78,9 +78,8 @@ class GroupLifecycleTest {
             raft ->
                 CompletableFuture.completedFuture(raft)
                     .thenCompose(call::apply)
-                    .handle(
-                        (done, failure) ->
-                            failure == null ? "" : String.valueOf(failure.getCause()))));
+                    .handle((done, failure) ->
+                        failure == null ? "" : String.valueOf(failure.getCause()))));
   }
 
   private String refusalToDelete(String machine) {
@@ -165,13 +164,8 @@ class GroupLifecycleTest {
   @Test
   void all_members_restart_at_once_after_a_stop_during_slow_writes() {
     group.form("a", "b", "c");
-    ALL.forEach(
-        at ->
-            group
-                .cluster
-                .machine(at)
-                .disk()
-                .setLatency(Duration.ofMillis(20), Duration.ofMillis(40)));
+    ALL.forEach(at ->
+        group.cluster.machine(at).disk().setLatency(Duration.ofMillis(20), Duration.ofMillis(40)));
     for (int round = 0; round < 3; round++) {
       long before = count("a");
       for (String at : ALL) {

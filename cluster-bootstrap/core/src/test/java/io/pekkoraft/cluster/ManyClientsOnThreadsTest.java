@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.junit.jupiter.api.AfterEach;
@@ -99,7 +98,8 @@ final class ManyClientsOnThreadsTest {
             Map<Integer, DistantGroup> clients = new HashMap<>();
             for (int step = 0; step < 150; step++) {
               int at = random.nextInt(20);
-              DistantGroup client = clients.computeIfAbsent(at, _ -> DistantGroup.find(system, "g"));
+              DistantGroup client =
+                  clients.computeIfAbsent(at, _ -> DistantGroup.find(system, "g"));
               String command = prefix + step;
               switch (random.nextInt(4)) {
                 case 0 -> asked.add(neverAnswered(client, 1 + random.nextInt(50)));

@@ -68,13 +68,12 @@ public final class OperatedGroup implements AutoCloseable {
   public String listing(String... members) {
     return Stream.of(members)
         .map(member -> member.split("@", -1))
-        .map(
-            parts ->
-                "{ id = %s, host = %s, port = %s }"
-                    .formatted(
-                        parts[0],
-                        parts[parts.length - 1],
-                        cluster.machine(parts[parts.length - 1]).address().port().get()))
+        .map(parts ->
+            "{ id = %s, host = %s, port = %s }"
+                .formatted(
+                    parts[0],
+                    parts[parts.length - 1],
+                    cluster.machine(parts[parts.length - 1]).address().port().get()))
         .collect(Collectors.joining(", ", "pekko-raft.node.members = [", "]\n"));
   }
 
@@ -203,15 +202,14 @@ public final class OperatedGroup implements AutoCloseable {
     return cluster.names().stream()
         .filter(cluster::isRunning)
         .map(this::status)
-        .map(
-            status ->
-                "\n%s of %s is %s among %s: %s"
-                    .formatted(
-                        status.node(),
-                        status.group(),
-                        status.role(),
-                        status.configuration().describe(),
-                        status.reason()))
+        .map(status ->
+            "\n%s of %s is %s among %s: %s"
+                .formatted(
+                    status.node(),
+                    status.group(),
+                    status.role(),
+                    status.configuration().describe(),
+                    status.reason()))
         .collect(Collectors.joining());
   }
 

@@ -132,11 +132,10 @@ class RaftMetricsTest {
           .isPositive();
       assertThat(registry.getMeters())
           .filteredOn(meter -> !meter.getId().getName().equals("pekko.raft.build.info"))
-          .allSatisfy(
-              meter ->
-                  assertThat(meter.getId().getTag("cluster"))
-                      .as(meter.getId().getName())
-                      .isEqualTo("pekko-raft"));
+          .allSatisfy(meter ->
+              assertThat(meter.getId().getTag("cluster"))
+                  .as(meter.getId().getName())
+                  .isEqualTo("pekko-raft"));
       assertThat(registry.scrape())
           .contains(namesIn("docs/operations/grafana.json"))
           .contains(namesIn("docs/operations/alerts.yaml"));

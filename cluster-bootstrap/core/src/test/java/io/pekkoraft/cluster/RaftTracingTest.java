@@ -251,10 +251,9 @@ class RaftTracingTest {
     assertThat(trace())
         .isEqualTo("buy\n  raft propose orders at %s: [] timed_out\n".formatted(follower));
     assertThat(spans.getFinishedSpanItems())
-        .anySatisfy(
-            span -> {
-              assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
-              assertThat(span.getStatus().getDescription()).contains("TimedOut");
-            });
+        .anySatisfy(span -> {
+          assertThat(span.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
+          assertThat(span.getStatus().getDescription()).contains("TimedOut");
+        });
   }
 }

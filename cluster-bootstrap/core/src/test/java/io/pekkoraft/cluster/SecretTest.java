@@ -168,18 +168,16 @@ class SecretTest {
               DistantGroup.at(systems.start("none", ""), "counter", a),
               "refuses plain text",
               DistantGroup.at(systems.start("early", with(OLD, "send")), "counter", a));
-      clients.forEach(
-          (cause, client) ->
-              Waiting.await("the client says that a " + cause)
-                  .untilAsserted(
-                      () ->
-                          assertThat(
-                                  client
-                                      .propose(new byte[] {1}, Duration.ofMillis(200))
-                                      .toCompletableFuture()
-                                      .join()
-                                      .toString())
-                              .contains("NoLeader", a + ": " + cause)));
+      clients.forEach((cause, client) ->
+          Waiting.await("the client says that a " + cause)
+              .untilAsserted(() ->
+                  assertThat(
+                          client
+                              .propose(new byte[] {1}, Duration.ofMillis(200))
+                              .toCompletableFuture()
+                              .join()
+                              .toString())
+                      .contains("NoLeader", a + ": " + cause)));
     }
   }
 

@@ -91,10 +91,9 @@ class SharedRequestCreditsTest {
   @ParameterizedTest
   @ValueSource(strings = {"0", "-1", "many"})
   void an_invalid_total_is_refused_with_a_message_that_names_the_setting(String total) {
-    assertThatThrownBy(
-            () ->
-                RequestCredits.from(
-                    ConfigFactory.parseString("pekko-raft.total-max-requests = " + total)))
+    assertThatThrownBy(() ->
+            RequestCredits.from(
+                ConfigFactory.parseString("pekko-raft.total-max-requests = " + total)))
         .hasMessageContaining("pekko-raft.total-max-requests")
         .hasMessageContaining("or auto");
   }

@@ -36,11 +36,10 @@ class SimulatedGroupsTest {
             .start()) {
       cluster.elapse(Duration.ofSeconds(10));
       assertThat(heard.values())
-          .allSatisfy(
-              events ->
-                  assertThat(events)
-                      .hasAtLeastOneElementOfType(MembersChanged.class)
-                      .hasAtLeastOneElementOfType(LeaderChanged.class))
+          .allSatisfy(events ->
+              assertThat(events)
+                  .hasAtLeastOneElementOfType(MembersChanged.class)
+                  .hasAtLeastOneElementOfType(LeaderChanged.class))
           .satisfiesOnlyOnce(
               events -> assertThat(events).hasAtLeastOneElementOfType(LeadershipGranted.class));
       Map.Entry<String, List<GroupEvent>> leader =

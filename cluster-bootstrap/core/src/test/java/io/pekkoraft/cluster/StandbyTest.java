@@ -35,10 +35,9 @@ class StandbyTest {
     group
         .cluster
         .network()
-        .hold(
-            flight ->
-                flight.to().name().equals("c")
-                    && flight.peerMessage() instanceof PeerMessage.AppendEntries);
+        .hold(flight ->
+            flight.to().name().equals("c")
+                && flight.peerMessage() instanceof PeerMessage.AppendEntries);
     group.restartOnEmptyDisk("c");
     group.await("c is admitted", () -> group.members("a").contains("c (learns)"));
   }

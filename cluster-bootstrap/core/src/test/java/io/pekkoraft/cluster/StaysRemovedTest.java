@@ -59,10 +59,9 @@ class StaysRemovedTest {
       group
           .cluster
           .network()
-          .hold(
-              flight ->
-                  flight.to().name().equals("d")
-                      && flight.peerMessage() instanceof PeerMessage.AppendEntries);
+          .hold(flight ->
+              flight.to().name().equals("d")
+                  && flight.peerMessage() instanceof PeerMessage.AppendEntries);
       group.start("d", JOIN + group.listing("a", "d"));
       group.awaitMembers("a", "a, b, c, d (learns)");
       group.elapse(1);

@@ -53,11 +53,10 @@ class StopWhileStartingTest {
       OPENED.await();
       CompletableFuture<Done> stopped = new CompletableFuture<>();
       Thread stopping =
-          new Thread(
-              () ->
-                  member
-                      .stop(Duration.ofMinutes(1))
-                      .whenComplete((done, failure) -> stopped.complete(Done.done())));
+          new Thread(() ->
+              member
+                  .stop(Duration.ofMinutes(1))
+                  .whenComplete((done, failure) -> stopped.complete(Done.done())));
       stopping.start();
       Systems.await(
           "the call of stop has blocked or completed",

@@ -24,10 +24,9 @@ class WitnessStandbyTest {
       group
           .cluster
           .network()
-          .hold(
-              flight ->
-                  flight.to().name().equals("c")
-                      && flight.peerMessage() instanceof PeerMessage.AppendEntries);
+          .hold(flight ->
+              flight.to().name().equals("c")
+                  && flight.peerMessage() instanceof PeerMessage.AppendEntries);
       group.restartOnEmptyDisk("c");
       group.await("c is admitted", () -> group.members("a").contains("c (learns)"));
       group.elapse(18);

@@ -72,12 +72,11 @@ class ClusterShardingIT {
           ClusterSharding.get(systems.get(asking))
               .entityRefFor(KEY, ENTITY)
               .tell(Integer.toString(question));
-          answers.forEach(
-              (asked, where) -> {
-                if (asked > before) {
-                  answered.set(where);
-                }
-              });
+          answers.forEach((asked, where) -> {
+            if (asked > before) {
+              answered.set(where);
+            }
+          });
           return answered.get() >= 0;
         });
     return answered.get();
@@ -88,10 +87,9 @@ class ClusterShardingIT {
   }
 
   private Behavior<String> entity(int where) {
-    return Behaviors.receiveMessage(
-        question -> {
-          answers.put(Integer.valueOf(question), where);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(question -> {
+      answers.put(Integer.valueOf(question), where);
+      return Behaviors.same();
+    });
   }
 }

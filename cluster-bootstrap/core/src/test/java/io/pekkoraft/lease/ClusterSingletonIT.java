@@ -90,19 +90,18 @@ class ClusterSingletonIT {
   }
 
   private Behavior<String> instance(int i) {
-    return Behaviors.setup(
-        context -> {
-          events.add("started on " + i);
-          running.put(i, true);
-          return Behaviors.receive(String.class)
-              .onSignal(
-                  PostStop.class,
-                  stopped -> {
-                    events.add("stopped on " + i);
-                    running.remove(i);
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      events.add("started on " + i);
+      running.put(i, true);
+      return Behaviors.receive(String.class)
+          .onSignal(
+              PostStop.class,
+              stopped -> {
+                events.add("stopped on " + i);
+                running.remove(i);
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 }

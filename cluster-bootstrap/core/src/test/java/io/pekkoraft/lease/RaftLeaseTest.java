@@ -270,11 +270,10 @@ class RaftLeaseTest {
   void the_lease_stays_usable_after_a_listener_throws() throws Exception {
     CompletableFuture<Boolean> acquired =
         lease
-            .acquire(
-                cause -> {
-                  losses.add(cause.orElseThrow());
-                  throw new IllegalStateException("thrown by a test on purpose");
-                })
+            .acquire(cause -> {
+              losses.add(cause.orElseThrow());
+              throw new IllegalStateException("thrown by a test on purpose");
+            })
             .toCompletableFuture();
     Acquiring asked = session.grant(7);
     assertThat(result(acquired)).isTrue();

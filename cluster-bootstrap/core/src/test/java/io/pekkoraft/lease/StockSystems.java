@@ -119,10 +119,9 @@ public final class StockSystems implements AutoCloseable {
   private static String own(int i, List<Integer> ports, Path directory) {
     String members =
         IntStream.range(0, MEMBERS)
-            .mapToObj(
-                member ->
-                    "{ id = %s, host = \"127.0.0.1\", port = %d }"
-                        .formatted(IDS.charAt(member), ports.get(member)))
+            .mapToObj(member ->
+                "{ id = %s, host = \"127.0.0.1\", port = %d }"
+                    .formatted(IDS.charAt(member), ports.get(member)))
             .collect(Collectors.joining(", "));
     return """
     pekko.remote.artery.canonical.port = %d

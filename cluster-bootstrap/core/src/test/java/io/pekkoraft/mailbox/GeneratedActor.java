@@ -110,12 +110,9 @@ final class GeneratedActor {
                 .withStashCapacity(10_000)
             : SupervisorStrategy.restart().withStopChildren(false);
     Behavior<Object> running =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        Behaviors.withStash(
-                            10_000, stash -> new Running(context, timers, stash).start())));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers ->
+                Behaviors.withStash(10_000, stash -> new Running(context, timers, stash).start())));
     return Behaviors.supervise(running)
         .onFailure(IllegalStateException.class, strategy.withLoggingEnabled(false));
   }

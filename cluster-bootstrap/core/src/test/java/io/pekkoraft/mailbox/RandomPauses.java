@@ -98,16 +98,13 @@ public final class RandomPauses {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> {}).processes(1).config(CONFIG).start()) {
       cluster.expectError(NotSerializableException.class); // the messages stay in their process
-      seeds.forEach(
-          seed -> {
-            RandomPauses run = new RandomPauses(cluster, host, pausesLate, seed);
-            run.play().stream()
-                .findFirst()
-                .ifPresent(
-                    broken ->
-                        failures.add(
-                            "%s: -Draft.seed=%d has %s".formatted(broken, seed, run.features)));
-          });
+      seeds.forEach(seed -> {
+        RandomPauses run = new RandomPauses(cluster, host, pausesLate, seed);
+        run.play().stream()
+            .findFirst()
+            .ifPresent(broken ->
+                failures.add("%s: -Draft.seed=%d has %s".formatted(broken, seed, run.features)));
+      });
     }
     assertThat(failures).as("%d seeds", failures.size()).isEmpty();
   }

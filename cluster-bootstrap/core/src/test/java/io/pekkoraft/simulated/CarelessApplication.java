@@ -77,14 +77,13 @@ final class CarelessApplication {
       new IdentityHashMap<>();
 
   ApplicationTestKit withSingleton() {
-    return ApplicationTestKit.of(
-            system ->
-                proxies.put(
-                    system,
-                    RaftSingleton.get(system)
-                        .init(
-                            RaftSingletonActor.of(
-                                token -> instances.observed(token.value(), reader()), "reader"))))
+    return ApplicationTestKit.of(system ->
+            proxies.put(
+                system,
+                RaftSingleton.get(system)
+                    .init(
+                        RaftSingletonActor.of(
+                            token -> instances.observed(token.value(), reader()), "reader"))))
         .config("include classpath(\"pekko-raft-application.conf\")");
   }
 
@@ -94,17 +93,16 @@ final class CarelessApplication {
   }
 
   Behavior<Object> reader() {
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message instanceof Question question) {
-            question.replyTo().tell(new Note("answer"));
-          } else if (message.equals(new Note("throw"))) {
-            throw new NullPointerException("no note");
-          } else if (message instanceof Note note) {
-            received.add(note.text());
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      if (message instanceof Question question) {
+        question.replyTo().tell(new Note("answer"));
+      } else if (message.equals(new Note("throw"))) {
+        throw new NullPointerException("no note");
+      } else if (message instanceof Note note) {
+        received.add(note.text());
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Waits until all proxies know the singleton, and returns its process. */

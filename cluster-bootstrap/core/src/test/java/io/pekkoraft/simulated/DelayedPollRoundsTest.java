@@ -43,21 +43,18 @@ class DelayedPollRoundsTest {
   /** Returns a cluster in which the processes a, b and c run one group, and e runs another. */
   private static Tallies withSecondGroup() {
     Tallies tallies =
-        new Tallies(
-            kit ->
-                kit.processes(5)
-                    .config("e", "pekko-raft.node.members = [{id = e, host = e, port = 2551}]"));
+        new Tallies(kit ->
+            kit.processes(5)
+                .config("e", "pekko-raft.node.members = [{id = e, host = e, port = 2551}]"));
     tallies.cluster.machine("e").run(() -> tallies.startMember("e", tallies.cluster.system("e")));
     return tallies;
   }
 
   private static List<DistantGroup> clientsOfSecondGroup(Tallies tallies, int count) {
     List<DistantGroup> clients =
-        Stream.generate(
-                () ->
-                    tallies.cluster.on(
-                        "d",
-                        system -> DistantGroup.at(system, "tally", "pekko://application@e:2551")))
+        Stream.generate(() ->
+                tallies.cluster.on(
+                    "d", system -> DistantGroup.at(system, "tally", "pekko://application@e:2551")))
             .limit(count)
             .toList();
     clients.forEach(client -> tallies.in("d", () -> client.whenReady(PATIENCE)));
@@ -122,9 +119,8 @@ class DelayedPollRoundsTest {
       List<DistantGroup> others = clientsOfSecondGroup(tallies, MANY);
       cluster
           .network()
-          .hold(
-              flight ->
-                  flight.message() instanceof ClientEnvelope && flight.from().name().equals("e"));
+          .hold(flight ->
+              flight.message() instanceof ClientEnvelope && flight.from().name().equals("e"));
       for (DistantGroup other : others) {
         var unused = cluster.on("d", system -> other.propose(ADD, Duration.ofMinutes(1)));
       }

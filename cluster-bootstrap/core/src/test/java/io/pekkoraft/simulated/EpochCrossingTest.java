@@ -58,10 +58,9 @@ class EpochCrossingTest {
       Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
       cluster
           .network()
-          .hold(
-              flight ->
-                  flight.message() instanceof ClientEnvelope envelope
-                      && envelope.message() instanceof ClientMessage.Outcomes);
+          .hold(flight ->
+              flight.message() instanceof ClientEnvelope envelope
+                  && envelope.message() instanceof ClientMessage.Outcomes);
       CompletionStage<Outcome> pending =
           cluster.on("d", system -> client.proposeOnce("key", PATIENCE, ADD, PATIENCE));
       cluster.elapse(Duration.ofMillis(100));

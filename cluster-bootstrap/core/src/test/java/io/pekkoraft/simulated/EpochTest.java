@@ -96,10 +96,9 @@ class EpochTest {
     tallies
         .cluster
         .network()
-        .hold(
-            flight ->
-                flight.message() instanceof ClientEnvelope envelope
-                    && envelope.message() instanceof ClientMessage.Outcomes);
+        .hold(flight ->
+            flight.message() instanceof ClientEnvelope envelope
+                && envelope.message() instanceof ClientMessage.Outcomes);
     CompletionStage<Outcome> unanswered =
         tallies.cluster.on("d", system -> client.propose(ADD, PATIENCE));
     tallies.cluster.elapse(Duration.ofMillis(100));
@@ -120,10 +119,9 @@ class EpochTest {
     tallies
         .cluster
         .network()
-        .hold(
-            flight ->
-                flight.message() instanceof ClientEnvelope envelope
-                    && envelope.message() instanceof ClientMessage.Outcomes);
+        .hold(flight ->
+            flight.message() instanceof ClientEnvelope envelope
+                && envelope.message() instanceof ClientMessage.Outcomes);
     CompletionStage<Outcome> unanswered =
         tallies.cluster.on("d", system -> client.proposeOnce("key", MINUTE, ADD, PATIENCE));
     tallies.cluster.elapse(Duration.ofMillis(100));

@@ -94,11 +94,10 @@ final class EqualStatesTest {
   void a_snapshot_and_a_restart_shut_nobody_out(Part part) {
     Map<String, ReplicatedRef<Shop>> shops = new HashMap<>();
     ApplicationTestKit kit =
-        ApplicationTestKit.of(
-                system ->
-                    shops.put(
-                        system.settings().config().getString("pekko-raft.node.id"),
-                        PekkoRaft.get(system).start(new Shops())))
+        ApplicationTestKit.of(system ->
+                shops.put(
+                    system.settings().config().getString("pekko-raft.node.id"),
+                    PekkoRaft.get(system).start(new Shops())))
             .config(Ledger.BINDING)
             .toleratingLossyStates(); // as in production, which does not write each state
     try (ThreeMembers group = new ThreeMembers(kit)) {

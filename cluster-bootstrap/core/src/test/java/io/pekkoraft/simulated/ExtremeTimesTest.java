@@ -181,15 +181,13 @@ class ExtremeTimesTest {
       Objects.requireNonNull(await(() -> member().changeMembers(members, members, over)));
       Objects.requireNonNull(await(() -> member().transferLeadership(null, over)));
       boolean isEnded =
-          await(
-              () ->
-                  member()
-                      .snapshot(over)
-                      .handle(
-                          (index, failure) ->
-                              failure == null
-                                  || failure instanceof TimeoutException
-                                  || failure.getCause() instanceof TimeoutException));
+          await(() ->
+              member()
+                  .snapshot(over)
+                  .handle((index, failure) ->
+                      failure == null
+                          || failure instanceof TimeoutException
+                          || failure.getCause() instanceof TimeoutException));
       assertThat(isEnded).isTrue();
     }
   }

@@ -388,11 +388,9 @@ final class FieldTypesTest {
 
   static Stream<Arguments> cells() {
     return rows().stream()
-        .flatMap(
-            row ->
-                IntStream.range(0, SERIALIZERS.size())
-                    .mapToObj(
-                        i -> Arguments.of(row, SERIALIZERS.get(i), row.outcomes().charAt(i))));
+        .flatMap(row ->
+            IntStream.range(0, SERIALIZERS.size())
+                .mapToObj(i -> Arguments.of(row, SERIALIZERS.get(i), row.outcomes().charAt(i))));
   }
 
   private static ActorTestKit kit(String serializer, String line) {
@@ -444,10 +442,8 @@ final class FieldTypesTest {
     Throwable ofValue = catchThrowable(() -> UnchangedValues.toBytes(ofMap, value));
     Throwable ofCommand = refusalOfCommand(value, system);
     Throwable ofState =
-        catchThrowable(
-            () ->
-                Replicated.of("kept", value, Long.class, (state, any) -> state)
-                    .stateMachine(system));
+        catchThrowable(() ->
+            Replicated.of("kept", value, Long.class, (state, any) -> state).stateMachine(system));
     if (outcome == 'a') {
       assertThat(Arrays.asList(ofValue, ofCommand)).containsOnlyNulls();
       // Handlers could add keys to an empty state in place.

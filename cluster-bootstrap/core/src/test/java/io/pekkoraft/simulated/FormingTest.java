@@ -194,10 +194,9 @@ class FormingTest {
     List<String> founders = List.of("a", "d", "e");
     Runnable startAll =
         () ->
-            founders.forEach(
-                id ->
-                    cluster.on(
-                        id, system -> PekkoRaft.get(system).start(SUM, RaftGroupSetup::joining)));
+            founders.forEach(id ->
+                cluster.on(
+                    id, system -> PekkoRaft.get(system).start(SUM, RaftGroupSetup::joining)));
     assertThat(failureOf("b", raft -> raft.form("sum", founders, Duration.ofSeconds(2))))
         .contains("'a' has not started this group");
 
@@ -294,10 +293,8 @@ class FormingTest {
     group.write("d");
 
     startFounders("");
-    FOUNDERS.forEach(
-        id ->
-            cluster.on(
-                id, system -> DistantGroup.at(system, "counter", "pekko://application@d:2551")));
+    FOUNDERS.forEach(id ->
+        cluster.on(id, system -> DistantGroup.at(system, "counter", "pekko://application@d:2551")));
 
     group.write("a");
     assertThat(group.status("a").group()).isNotEqualTo(group.status("d").group());

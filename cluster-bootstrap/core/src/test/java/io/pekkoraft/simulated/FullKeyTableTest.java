@@ -32,11 +32,10 @@ class FullKeyTableTest {
 
   private static Tallies start(String settingsOfC) {
     Tallies tallies =
-        new Tallies(
-            kit ->
-                kit.config("a", "pekko-raft.idempotency-table-bytes = 2 MiB")
-                    .config("b", "pekko-raft.idempotency-table-bytes = 3 MiB")
-                    .config("c", "pekko-raft.idempotency-table-bytes = 4 MiB\n" + settingsOfC));
+        new Tallies(kit ->
+            kit.config("a", "pekko-raft.idempotency-table-bytes = 2 MiB")
+                .config("b", "pekko-raft.idempotency-table-bytes = 3 MiB")
+                .config("c", "pekko-raft.idempotency-table-bytes = 4 MiB\n" + settingsOfC));
     handOver(tallies, "a");
     return tallies;
   }
@@ -135,12 +134,11 @@ class FullKeyTableTest {
   void a_limit_is_written_to_the_log_only_if_the_witness_supports_it(String lacks, long limit) {
     String members = Tallies.LISTED.replace("host = c,", "host = c, witness = true,");
     try (Tallies tallies =
-        new Tallies(
-            kit ->
-                kit.config("pekko-raft.idempotency-table-bytes = 2 MiB")
-                    .config("a", members)
-                    .config("b", members)
-                    .config("c", members + "pekko-raft.without-features = [" + lacks + "]"))) {
+        new Tallies(kit ->
+            kit.config("pekko-raft.idempotency-table-bytes = 2 MiB")
+                .config("a", members)
+                .config("b", members)
+                .config("c", members + "pekko-raft.without-features = [" + lacks + "]"))) {
       once(tallies, "a", "x", "large");
       tallies.cluster.elapse(Duration.ofSeconds(3));
 

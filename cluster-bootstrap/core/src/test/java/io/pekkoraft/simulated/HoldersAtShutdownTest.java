@@ -250,14 +250,13 @@ final class HoldersAtShutdownTest {
     var next = waitAtOther("lock");
     cluster
         .machine(follower)
-        .run(
-            () -> {
-              RaftStructures own = all.on(follower, one -> one);
-              for (int i = 0; i < 1_500; i++) {
-                var unused = own.counter("c").add(1);
-              }
-              own.close();
-            });
+        .run(() -> {
+          RaftStructures own = all.on(follower, one -> one);
+          for (int i = 0; i < 1_500; i++) {
+            var unused = own.counter("c").add(1);
+          }
+          own.close();
+        });
 
     cluster.terminate(follower);
 

@@ -91,13 +91,12 @@ class IdleClientGuaranteesTest {
       tallies
           .cluster
           .network()
-          .onSend(
-              flight -> {
-                if (flight.message() instanceof ClientEnvelope envelope
-                    && envelope.message() instanceof ClientMessage.Look) {
-                  polls[0]++;
-                }
-              });
+          .onSend(flight -> {
+            if (flight.message() instanceof ClientEnvelope envelope
+                && envelope.message() instanceof ClientMessage.Look) {
+              polls[0]++;
+            }
+          });
       tallies.cluster.elapse(Duration.ofSeconds(6));
       double secondsBetweenPolls = 6.0 * count * MEMBERS.size() / polls[0];
 

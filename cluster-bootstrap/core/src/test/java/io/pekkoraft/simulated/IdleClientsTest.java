@@ -53,10 +53,9 @@ class IdleClientsTest {
   private static final Duration AT_ONCE = Duration.ofMillis(90);
 
   private final Tallies tallies =
-      new Tallies(
-          kit ->
-              kit.config("pekko-raft.sleep { after = 500 ms, clients = on }")
-                  .config("d", "pekko-raft.node.members = [{id = d, host = d, port = 2551}]"));
+      new Tallies(kit ->
+          kit.config("pekko-raft.sleep { after = 500 ms, clients = on }")
+              .config("d", "pekko-raft.node.members = [{id = d, host = d, port = 2551}]"));
   private final ApplicationCluster cluster = tallies.cluster;
   private long clientMessages;
 

@@ -122,18 +122,17 @@ final class Invoicing {
   private Behavior<Command> numbers(ActorSystem<?> system, FencingToken token) {
     return instances.observed(
         token.value(),
-        Behaviors.setup(
-            context -> {
-              table.next(token.value());
-              system
-                  .scheduler()
-                  .scheduleAtFixedRate(
-                      ASK_INTERVAL,
-                      ASK_INTERVAL,
-                      () -> writeLate(token.value()),
-                      system.executionContext());
-              return Behaviors.intercept(Slow::new, InvoiceNumbers.create(table, token));
-            }));
+        Behaviors.setup(context -> {
+          table.next(token.value());
+          system
+              .scheduler()
+              .scheduleAtFixedRate(
+                  ASK_INTERVAL,
+                  ASK_INTERVAL,
+                  () -> writeLate(token.value()),
+                  system.executionContext());
+          return Behaviors.intercept(Slow::new, InvoiceNumbers.create(table, token));
+        }));
   }
 
   /** Delays the stop message, and makes a message handler slow when a test asks for that. */
@@ -195,21 +194,19 @@ final class Invoicing {
   }
 
   private Behavior<Object> client(ActorRef<Command> numbers) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(Ask.ASK, ASK_INTERVAL);
-                  return Behaviors.receive(Object.class)
-                      .onMessageEquals(
-                          Ask.ASK,
-                          () -> {
-                            numbers.tell(new Next(context.getSelf().narrow()));
-                            return Behaviors.same();
-                          })
-                      .onMessage(Issued.class, this::onIssued)
-                      .build();
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(Ask.ASK, ASK_INTERVAL);
+          return Behaviors.receive(Object.class)
+              .onMessageEquals(
+                  Ask.ASK,
+                  () -> {
+                    numbers.tell(new Next(context.getSelf().narrow()));
+                    return Behaviors.same();
+                  })
+              .onMessage(Issued.class, this::onIssued)
+              .build();
+        }));
   }
 
   private Behavior<Object> onIssued(Issued number) {

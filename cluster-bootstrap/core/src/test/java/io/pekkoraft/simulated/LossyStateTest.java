@@ -380,10 +380,8 @@ final class LossyStateTest {
   void only_the_leader_serves_when_no_majority_agrees_on_the_results() {
     AtomicInteger started = new AtomicInteger();
     var pickers =
-        ApplicationTestKit.of(
-            system ->
-                PekkoRaft.get(system)
-                    .start(ThreeMembers.GROUP, new Picker(started.getAndIncrement())));
+        ApplicationTestKit.of(system ->
+            PekkoRaft.get(system).start(ThreeMembers.GROUP, new Picker(started.getAndIncrement())));
     try (ThreeMembers group = new ThreeMembers(pickers.toleratingLossyStates())) {
       group.cluster.expectError(IllegalStateException.class);
       group.ask("a", member -> member.propose(new byte[] {1, 1, 2}, ThreeMembers.TIMEOUT));

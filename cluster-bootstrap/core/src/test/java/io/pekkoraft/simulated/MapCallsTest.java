@@ -366,9 +366,8 @@ final class MapCallsTest {
             one -> one.reference("printer", numbers).get());
 
     assertThat(ask("a", calls))
-        .allSatisfy(
-            call ->
-                assertThat(all.await(call).toString())
-                    .containsPattern("Rejected.*'(counters|references)/printer'"));
+        .allSatisfy(call ->
+            assertThat(all.await(call).toString())
+                .containsPattern("Rejected.*'(counters|references)/printer'"));
   }
 }

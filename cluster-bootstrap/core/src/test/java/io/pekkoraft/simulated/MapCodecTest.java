@@ -67,15 +67,14 @@ final class MapCodecTest {
     RaftMap<String> other = structures.map("map", Codec.text());
     ask(() -> other.withTimeout(TIMEOUT).put("opens the session", ""));
     TypedOutcome<?> outcome =
-        ask(
-            () ->
-                map.update(
-                    "contended",
-                    before -> {
-                      var unused = other.withTimeout(TIMEOUT).put("contended", "of another codec");
-                      return "mine";
-                    },
-                    TIMEOUT));
+        ask(() ->
+            map.update(
+                "contended",
+                before -> {
+                  var unused = other.withTimeout(TIMEOUT).put("contended", "of another codec");
+                  return "mine";
+                },
+                TIMEOUT));
     assertRejected(outcome, "cannot be read");
   }
 }

@@ -120,11 +120,10 @@ class OutdatedMemberListTest {
     RaftSingletonActor<String> singleton =
         RaftSingletonActor.of(
             token ->
-                Behaviors.receiveMessage(
-                    message -> {
-                      received.add(message);
-                      return Behaviors.same();
-                    }),
+                Behaviors.receiveMessage(message -> {
+                  received.add(message);
+                  return Behaviors.same();
+                }),
             "reports");
     cluster.on("d", system -> RaftSingleton.get(system).init(singleton));
     cluster.elapse(Duration.ofSeconds(3));

@@ -204,23 +204,20 @@ class ProcessMembershipTest {
       reports.put(at, cluster.on(at, system -> PekkoRaft.get(system).removeMember(at)));
     }
     Map<String, String> stays = new TreeMap<>();
-    reports.forEach(
-        (at, report) ->
-            cluster
-                .await("a report", LIMIT, report)
-                .groups()
-                .forEach(
-                    (group, result) -> {
-                      if (!result.isDone()) {
-                        assertThat(result.reason()).contains("at least one voter");
-                        assertThat(stays.put(group, at)).isNull();
-                      }
-                    }));
+    reports.forEach((at, report) ->
+        cluster
+            .await("a report", LIMIT, report)
+            .groups()
+            .forEach((group, result) -> {
+              if (!result.isDone()) {
+                assertThat(result.reason()).contains("at least one voter");
+                assertThat(stays.put(group, at)).isNull();
+              }
+            }));
     assertThat(stays).containsOnlyKeys(GROUPS);
-    stays.forEach(
-        (group, at) ->
-            assertThat(ask(at, raft -> member(at, group).status()).configuration().describe())
-                .isEqualTo(at));
+    stays.forEach((group, at) ->
+        assertThat(ask(at, raft -> member(at, group).status()).configuration().describe())
+            .isEqualTo(at));
   }
 
   @Test

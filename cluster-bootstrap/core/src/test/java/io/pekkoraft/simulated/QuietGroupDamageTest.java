@@ -47,10 +47,9 @@ class QuietGroupDamageTest {
 
   private void start(String readmission) {
     cluster =
-        ApplicationTestKit.of(
-                system ->
-                    List.of("busy", "quiet")
-                        .forEach(group -> PekkoRaft.get(system).start(group, new Structures())))
+        ApplicationTestKit.of(system ->
+                List.of("busy", "quiet")
+                    .forEach(group -> PekkoRaft.get(system).start(group, new Structures())))
             .config(CONFIG + "pekko-raft.node.readmission = " + readmission)
             .start();
     cluster.elapse(Duration.ofSeconds(5));

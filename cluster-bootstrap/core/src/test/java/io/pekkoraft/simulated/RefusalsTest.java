@@ -94,11 +94,10 @@ final class RefusalsTest {
 
   private ApplicationCluster start(int processes) {
     ApplicationCluster cluster =
-        ApplicationTestKit.of(
-                system ->
-                    refs.put(
-                        system.settings().config().getString("pekko-raft.node.id"),
-                        PekkoRaft.get(system).start(new Counter())))
+        ApplicationTestKit.of(system ->
+                refs.put(
+                    system.settings().config().getString("pekko-raft.node.id"),
+                    PekkoRaft.get(system).start(new Counter())))
             .processes(processes)
             .config(Ledger.BINDING)
             .strict()

@@ -68,11 +68,10 @@ final class ReplicatedActorTest {
       actor =
           spawn(
               at,
-              Behaviors.receiveMessage(
-                  reply -> {
-                    all.add(reply);
-                    return Behaviors.same();
-                  }));
+              Behaviors.receiveMessage(reply -> {
+                all.add(reply);
+                return Behaviors.same();
+              }));
     }
 
     List<StatusReply<R>> await(int count) {

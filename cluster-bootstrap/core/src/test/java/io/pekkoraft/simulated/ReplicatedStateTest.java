@@ -288,12 +288,11 @@ final class ReplicatedStateTest {
             new Add(-1), "IllegalArgumentException: not positive: -1",
             new Ledger.Unhandled(), "add one with onCommand",
             new Ledger.Unreadable(1, 2), "@JsonCreator");
-    mistakes.forEach(
-        (command, advice) -> {
-          RaftRequestException failure = shared.failure("a", command);
-          assertThat(failure).hasMessageContaining(advice);
-          assertThat(failure.mayBeDone()).isFalse();
-        });
+    mistakes.forEach((command, advice) -> {
+      RaftRequestException failure = shared.failure("a", command);
+      assertThat(failure).hasMessageContaining(advice);
+      assertThat(failure.mayBeDone()).isFalse();
+    });
     assertThat(shared.thrown("b", ref -> ref.read(new Ledger.Get(-1))))
         .hasMessageContaining("IndexOutOfBounds");
     assertThat(shared.<Outcome>call("b", ref -> ref.client().propose(new byte[] {1, 2}, LIMIT)))
@@ -307,12 +306,11 @@ final class ReplicatedStateTest {
     shared.cluster.expectError(IndexOutOfBoundsException.class);
     long before = shared.sum();
     Map.of("null", "returned null", "null reply", "Done.done()", "bug", "IndexOutOfBounds")
-        .forEach(
-            (how, text) -> {
-              RaftRequestException failure = shared.failure("a", new Misbehave(how));
-              assertThat(failure).hasMessageContaining(text);
-              assertThat(failure.mayBeDone()).as(how).isTrue();
-            });
+        .forEach((how, text) -> {
+          RaftRequestException failure = shared.failure("a", new Misbehave(how));
+          assertThat(failure).hasMessageContaining(text);
+          assertThat(failure.mayBeDone()).as(how).isTrue();
+        });
     assertThat(shared.sum()).isEqualTo(before + 2);
   }
 
@@ -717,10 +715,8 @@ final class ReplicatedStateTest {
         .hasMessageContainingAll("'x' cannot start", "Wrap it in a class of your own");
     assertThatThrownBy(() -> start.apply(Replicated.of("x", 0L, Unbound.class, (s, c) -> s)))
         .hasMessageContainingAll(Unbound.class.getName(), "serialization-bindings");
-    assertThatThrownBy(
-            () ->
-                start.apply(
-                    Replicated.of("x", new Ledger.Unreadable(1, 2), Long.class, (s, c) -> s)))
+    assertThatThrownBy(() ->
+            start.apply(Replicated.of("x", new Ledger.Unreadable(1, 2), Long.class, (s, c) -> s)))
         .hasMessageContaining("not read back");
   }
 

@@ -42,17 +42,15 @@ class RollingUpdateTest {
 
   private ActorRef<String> proxy(ActorSystem<?> system, String name) {
     Behavior<String> instance =
-        Behaviors.setup(
-            context -> {
-              versionsOfInstances
-                  .computeIfAbsent(name, first -> new ArrayList<>())
-                  .add(system.settings().config().getString("pekko.cluster.app-version"));
-              return Behaviors.receiveMessage(
-                  message -> {
-                    unhandled.remove(message);
-                    return message.equals("stop") ? Behaviors.stopped() : Behaviors.same();
-                  });
-            });
+        Behaviors.setup(context -> {
+          versionsOfInstances
+              .computeIfAbsent(name, first -> new ArrayList<>())
+              .add(system.settings().config().getString("pekko.cluster.app-version"));
+          return Behaviors.receiveMessage(message -> {
+            unhandled.remove(message);
+            return message.equals("stop") ? Behaviors.stopped() : Behaviors.same();
+          });
+        });
     return RaftSingleton.get(system)
         .init(RaftSingletonActor.of(instance, name).withStopMessage("stop"));
   }

@@ -48,12 +48,11 @@ class SessionStallTest {
     tallies
         .cluster
         .machine("d")
-        .run(
-            () -> {
-              for (int i = 0; i < times; i++) {
-                answers.add(by.apply(bytes(command), PATIENCE).toCompletableFuture());
-              }
-            });
+        .run(() -> {
+          for (int i = 0; i < times; i++) {
+            answers.add(by.apply(bytes(command), PATIENCE).toCompletableFuture());
+          }
+        });
     tallies.cluster.elapse(Duration.ofMillis(100));
   }
 
@@ -61,10 +60,9 @@ class SessionStallTest {
   private void loseOne(BiFunction<byte[], Duration, CompletionStage<Outcome>> by) {
     assertThat(count(tallies.in("d", () -> by.apply(bytes("add"), PATIENCE)))).isEqualTo(1);
     Network network = tallies.cluster.network();
-    network.hold(
-        flight ->
-            flight.message() instanceof ClientEnvelope envelope
-                && envelope.message() instanceof ClientMessage.Requests);
+    network.hold(flight ->
+        flight.message() instanceof ClientEnvelope envelope
+            && envelope.message() instanceof ClientMessage.Requests);
     propose(by, "add", 1);
     assertThat(network.held()).hasSize(1);
     network.dropHeld();

@@ -82,10 +82,8 @@ final class SharedProcesses {
   String leader() {
     done("a", one -> one.counter("a leader is known").add(1));
     return cluster.names().stream()
-        .filter(
-            name ->
-                PekkoRaft.get(cluster.system(name)).group("shared").orElseThrow().leadership()
-                    != null)
+        .filter(name ->
+            PekkoRaft.get(cluster.system(name)).group("shared").orElseThrow().leadership() != null)
         .findFirst()
         .orElseThrow();
   }

@@ -40,19 +40,17 @@ class SingletonAfterGivingWayTest {
 
   private Behavior<String> writer(String node, FencingToken token) {
     Behavior<String> writes =
-        Behaviors.withTimers(
-            timers -> {
-              timers.startTimerWithFixedDelay("write", Duration.ofMillis(300));
-              return Behaviors.receiveMessage(
-                  write -> {
-                    if (token.value() < greatestToken) {
-                      throw new IllegalStateException("the database has seen a greater token");
-                    }
-                    greatestToken = token.value();
-                    lastWriter = node;
-                    return Behaviors.same();
-                  });
-            });
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay("write", Duration.ofMillis(300));
+          return Behaviors.receiveMessage(write -> {
+            if (token.value() < greatestToken) {
+              throw new IllegalStateException("the database has seen a greater token");
+            }
+            greatestToken = token.value();
+            lastWriter = node;
+            return Behaviors.same();
+          });
+        });
     return Behaviors.supervise(writes)
         .onFailure(
             SupervisorStrategy.restartWithBackoff(

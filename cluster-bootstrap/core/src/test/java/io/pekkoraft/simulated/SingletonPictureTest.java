@@ -60,14 +60,13 @@ class SingletonPictureTest {
     private Behavior<Command> clerk(ActorSystem<?> system, FencingToken token) {
       return instances.observed(
           token.value(),
-          Behaviors.setup(
-              context -> {
-                system
-                    .scheduler()
-                    .scheduleAtFixedRate(
-                        EVERY, EVERY, () -> write(token.value()), system.executionContext());
-                return Behaviors.receiveMessage(stop -> Behaviors.stopped());
-              }));
+          Behaviors.setup(context -> {
+            system
+                .scheduler()
+                .scheduleAtFixedRate(
+                    EVERY, EVERY, () -> write(token.value()), system.executionContext());
+            return Behaviors.receiveMessage(stop -> Behaviors.stopped());
+          }));
     }
 
     private void write(long writer) {

@@ -35,16 +35,14 @@ class SingletonStopTest {
 
   private ActorRef<String> proxy(ActorSystem<?> system) {
     Behavior<String> slow =
-        Behaviors.withTimers(
-            timers ->
-                Behaviors.receiveMessage(
-                    message -> {
-                      heard.add(message);
-                      if (message.equals("stop")) {
-                        timers.startSingleTimer("finished", timeToStop);
-                      }
-                      return message.equals("finished") ? Behaviors.stopped() : Behaviors.same();
-                    }));
+        Behaviors.withTimers(timers ->
+            Behaviors.receiveMessage(message -> {
+              heard.add(message);
+              if (message.equals("stop")) {
+                timers.startSingleTimer("finished", timeToStop);
+              }
+              return message.equals("finished") ? Behaviors.stopped() : Behaviors.same();
+            }));
     return RaftSingleton.get(system)
         .init(
             RaftSingletonActor.of(token -> instances.observed(token.value(), slow), "slow")

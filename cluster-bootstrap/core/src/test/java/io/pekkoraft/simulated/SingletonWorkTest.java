@@ -72,49 +72,46 @@ class SingletonWorkTest {
   }
 
   private Behavior<String> worker(long token) {
-    return Behaviors.setup(
-        context -> {
-          if (token < leastAcceptedToken) {
-            throw new IllegalStateException("the database has seen a greater token");
-          }
-          started.putIfAbsent(token, cluster.now());
-          context.spawnAnonymous(child(token));
-          Cancellable stream =
-              context
-                  .getSystem()
-                  .scheduler()
-                  .scheduleWithFixedDelay(
-                      STEP,
-                      STEP,
-                      () -> streamWorked.put(token, cluster.now()),
-                      context.getExecutionContext());
-          return Behaviors.receive(
-              (unused, message) -> {
-                if (stopThrows || message.equals("write")) {
-                  stopThrows = false;
-                  throw new IllegalStateException("a write has failed");
-                }
-                return Behaviors.stopped();
-              },
-              (unused, signal) -> {
-                if (signal instanceof PostStop || signal instanceof PreRestart) {
-                  stream.cancel();
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      if (token < leastAcceptedToken) {
+        throw new IllegalStateException("the database has seen a greater token");
+      }
+      started.putIfAbsent(token, cluster.now());
+      context.spawnAnonymous(child(token));
+      Cancellable stream =
+          context
+              .getSystem()
+              .scheduler()
+              .scheduleWithFixedDelay(
+                  STEP,
+                  STEP,
+                  () -> streamWorked.put(token, cluster.now()),
+                  context.getExecutionContext());
+      return Behaviors.receive(
+          (unused, message) -> {
+            if (stopThrows || message.equals("write")) {
+              stopThrows = false;
+              throw new IllegalStateException("a write has failed");
+            }
+            return Behaviors.stopped();
+          },
+          (unused, signal) -> {
+            if (signal instanceof PostStop || signal instanceof PreRestart) {
+              stream.cancel();
+            }
+            return Behaviors.same();
+          });
+    });
   }
 
   private Behavior<String> child(long token) {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay("work", STEP);
-          return Behaviors.receiveMessage(
-              work -> {
-                childWorked.put(token, cluster.now());
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay("work", STEP);
+      return Behaviors.receiveMessage(work -> {
+        childWorked.put(token, cluster.now());
+        return Behaviors.same();
+      });
+    });
   }
 
   private String awaitHost() {
@@ -145,11 +142,10 @@ class SingletonWorkTest {
   private void tell(String message) {
     cluster
         .machine(host)
-        .run(
-            () ->
-                RaftSingleton.get(cluster.system(host))
-                    .init(RaftSingletonActor.of(this::supervised, "worker"))
-                    .tell(message));
+        .run(() ->
+            RaftSingleton.get(cluster.system(host))
+                .init(RaftSingletonActor.of(this::supervised, "worker"))
+                .tell(message));
   }
 
   @ParameterizedTest

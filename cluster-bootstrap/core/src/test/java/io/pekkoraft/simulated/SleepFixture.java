@@ -201,11 +201,10 @@ abstract class SleepFixture {
     var system = cluster().system(name).classicSystem();
     cluster()
         .machine(name)
-        .run(
-            () ->
-                system
-                    .actorSelection("/system/" + MemberActors.name(GROUP))
-                    .tell(PoisonPill.getInstance(), system.deadLetters()));
+        .run(() ->
+            system
+                .actorSelection("/system/" + MemberActors.name(GROUP))
+                .tell(PoisonPill.getInstance(), system.deadLetters()));
   }
 
   void awaitSuccessorOf(String leader, Duration limit) {

@@ -88,12 +88,11 @@ class SleepingFormationTest extends SleepFixture {
     assertThat(leader()).isEqualTo(leader);
     cluster
         .network()
-        .onSend(
-            flight -> {
-              if (flight.message() instanceof FormationMessage) {
-                formationMessages.add(flight);
-              }
-            });
+        .onSend(flight -> {
+          if (flight.message() instanceof FormationMessage) {
+            formationMessages.add(flight);
+          }
+        });
     return cluster;
   }
 

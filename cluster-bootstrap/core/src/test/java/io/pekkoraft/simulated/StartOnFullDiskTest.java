@@ -65,9 +65,8 @@ class StartOnFullDiskTest {
 
     disk.heal();
     cluster.elapse(PATIENCE);
-    Tallies.MEMBERS.forEach(
-        name ->
-            tallies.in(name, () -> PekkoRaft.get(cluster.system(name)).delete("tally", PATIENCE)));
+    Tallies.MEMBERS.forEach(name ->
+        tallies.in(name, () -> PekkoRaft.get(cluster.system(name)).delete("tally", PATIENCE)));
     Tallies.MEMBERS.forEach(
         name -> cluster.machine(name).run(() -> tallies.startMember(name, cluster.system(name))));
     awaitReady();

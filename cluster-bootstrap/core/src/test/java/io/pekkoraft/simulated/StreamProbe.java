@@ -41,11 +41,10 @@ final class StreamProbe<T> {
               "the failure of the stream",
               LIMIT,
               pull()
-                  .handle(
-                      (element, thrown) ->
-                          thrown == null && element.isEmpty()
-                              ? Optional.of(new AssertionError("the stream has completed"))
-                              : Optional.ofNullable(thrown)));
+                  .handle((element, thrown) ->
+                      thrown == null && element.isEmpty()
+                          ? Optional.of(new AssertionError("the stream has completed"))
+                          : Optional.ofNullable(thrown)));
       if (failure.isPresent()) {
         return failure.get();
       }

@@ -77,15 +77,13 @@ class StrictErrorsTest {
   }
 
   private static Behavior<Object> parentOf(Behavior<Object> child) {
-    return Behaviors.setup(
-        context -> {
-          ActorRef<Object> ref = context.spawn(child, "child");
-          return Behaviors.receiveMessage(
-              message -> {
-                ref.tell(message);
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      ActorRef<Object> ref = context.spawn(child, "child");
+      return Behaviors.receiveMessage(message -> {
+        ref.tell(message);
+        return Behaviors.same();
+      });
+    });
   }
 
   // --- replicated states
@@ -173,10 +171,9 @@ class StrictErrorsTest {
   void an_exception_is_an_error_in_whatever_way_it_stops_an_actor() {
     Behavior<Object> reader = application.reader();
     Behavior<Object> cannotStart =
-        Behaviors.setup(
-            context -> {
-              throw new NullPointerException("no start");
-            });
+        Behaviors.setup(context -> {
+          throw new NullPointerException("no start");
+        });
     Behavior<Object> givesUp =
         Behaviors.supervise(reader)
             .onFailure(SupervisorStrategy.restartWithBackoff(SECOND, SECOND, 0).withMaxRestarts(0));
@@ -213,10 +210,9 @@ class StrictErrorsTest {
     @Override
     public Receive createReceive() {
       return receiveBuilder()
-          .matchAny(
-              message -> {
-                throw new NullPointerException("no note");
-              })
+          .matchAny(message -> {
+            throw new NullPointerException("no note");
+          })
           .build();
     }
   }
@@ -226,14 +222,13 @@ class StrictErrorsTest {
     Behavior<Object> restarts =
         Behaviors.supervise(application.reader()).onFailure(SupervisorStrategy.restart());
     Behavior<Object> parentOfClassic =
-        Behaviors.setup(
-            context -> {
-              context
-                  .classicActorContext()
-                  .actorOf(org.apache.pekko.actor.Props.create(Classic.class, Classic::new))
-                  .tell(THROW, org.apache.pekko.actor.ActorRef.noSender());
-              return restarts;
-            });
+        Behaviors.setup(context -> {
+          context
+              .classicActorContext()
+              .actorOf(org.apache.pekko.actor.Props.create(Classic.class, Classic::new))
+              .tell(THROW, org.apache.pekko.actor.ActorRef.noSender());
+          return restarts;
+        });
     run(
         PLAIN,
         cluster -> {

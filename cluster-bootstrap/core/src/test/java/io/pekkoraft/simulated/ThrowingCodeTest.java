@@ -443,11 +443,10 @@ final class ThrowingCodeTest {
         system ->
             group
                 .member("a")
-                .subscribe(
-                    event -> {
-                      told.add(event);
-                      enter("listener");
-                    }));
+                .subscribe(event -> {
+                  told.add(event);
+                  enter("listener");
+                }));
     group.cluster.await(
         "the events about the members and the leader", TIMEOUT, () -> told.size() >= 2);
   }

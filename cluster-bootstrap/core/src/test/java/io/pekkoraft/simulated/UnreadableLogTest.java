@@ -71,10 +71,9 @@ class UnreadableLogTest {
 
   private void start(int nodes, String config) {
     cluster =
-        ApplicationTestKit.of(
-                system ->
-                    List.of("busy", "quiet")
-                        .forEach(group -> PekkoRaft.get(system).start(group, new Count())))
+        ApplicationTestKit.of(system ->
+                List.of("busy", "quiet")
+                    .forEach(group -> PekkoRaft.get(system).start(group, new Count())))
             .processes(nodes)
             .config(CONFIG + config)
             .start();

@@ -51,20 +51,18 @@ class BlockedInstanceTest {
   }
 
   private Behavior<String> blocking() {
-    return Behaviors.setup(
-        context -> {
-          children
-              .ref()
-              .tell(
-                  context.spawnAnonymous(
-                      Behaviors.monitor(String.class, heard.ref(), Behaviors.ignore())));
-          return Behaviors.receiveMessage(
-              message -> {
-                heard.ref().tell(message);
-                handlerMayReturn.await();
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      children
+          .ref()
+          .tell(
+              context.spawnAnonymous(
+                  Behaviors.monitor(String.class, heard.ref(), Behaviors.ignore())));
+      return Behaviors.receiveMessage(message -> {
+        heard.ref().tell(message);
+        handlerMayReturn.await();
+        return Behaviors.same();
+      });
+    });
   }
 
   private ActorRef<String> start() throws InterruptedException {
@@ -92,11 +90,10 @@ class BlockedInstanceTest {
     session.offered(NAME).lapsed(7);
     await(() -> assertThat(singletons.status("one").orElseThrow().paused()).isTrue());
     // A message that is already on its way may still be handled.
-    await(
-        () -> {
-          child.tell("work");
-          heard.expectNoMessage(Duration.ofMillis(100));
-        });
+    await(() -> {
+      child.tell("work");
+      heard.expectNoMessage(Duration.ofMillis(100));
+    });
     session.hold(NAME, 7);
     heard.expectMessage("work");
     session.holdNothing(NAME);
@@ -119,15 +116,14 @@ class BlockedInstanceTest {
   @Test
   void a_move_ends_although_the_handler_of_a_reply_from_the_journal_blocks() throws Exception {
     Behavior<Object> persistent =
-        Behaviors.receive(
-            (context, message) -> {
-              if (message.equals("stop")) {
-                context.getSelf().tell(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
-              } else {
-                handlerMayReturn.await();
-              }
-              return Behaviors.same();
-            });
+        Behaviors.receive((context, message) -> {
+          if (message.equals("stop")) {
+            context.getSelf().tell(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
+          } else {
+            handlerMayReturn.await();
+          }
+          return Behaviors.same();
+        });
     singletons.init(
         RaftSingletonActor.of(persistent, "two")
             .withStopMessage("stop")

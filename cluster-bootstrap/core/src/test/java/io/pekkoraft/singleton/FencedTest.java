@@ -113,10 +113,8 @@ public class FencedTest {
 
       cluster
           .machine("a")
-          .run(
-              () ->
-                  assertThatThrownBy(() -> run(own, INSERT))
-                      .isInstanceOf(StaleTokenException.class));
+          .run(() ->
+              assertThatThrownBy(() -> run(own, INSERT)).isInstanceOf(StaleTokenException.class));
 
       cluster.elapse(Duration.ofMillis(100));
       assertThat(session.released).containsExactly(1L);

@@ -59,16 +59,15 @@ class InstanceMailboxTest {
 
   /** A behaviour that records its start and its messages, and ignores all signals. */
   private final Behavior<Object> listener =
-      Behaviors.setup(
-          context -> {
-            heard.add("started");
-            return Behaviors.receive(
-                (unused, message) -> {
-                  heard.add(message);
-                  return Behaviors.same();
-                },
-                (unused, signal) -> Behaviors.same());
-          });
+      Behaviors.setup(context -> {
+        heard.add("started");
+        return Behaviors.receive(
+            (unused, message) -> {
+              heard.add(message);
+              return Behaviors.same();
+            },
+            (unused, signal) -> Behaviors.same());
+      });
 
   @AfterEach
   void stop() {
@@ -135,14 +134,12 @@ class InstanceMailboxTest {
     cluster.configure("a", "pekko.coordinated-shutdown.phases.cluster-exiting.timeout = 1 minute");
     cluster.start("a");
     Behavior<Object> slow =
-        Behaviors.withTimers(
-            timers ->
-                Behaviors.receiveMessage(
-                    message -> {
-                      heard.add(message);
-                      timers.startSingleTimer("finished", Duration.ofMinutes(1));
-                      return message.equals("finished") ? Behaviors.stopped() : Behaviors.same();
-                    }));
+        Behaviors.withTimers(timers ->
+            Behaviors.receiveMessage(message -> {
+              heard.add(message);
+              timers.startSingleTimer("finished", Duration.ofMinutes(1));
+              return message.equals("finished") ? Behaviors.stopped() : Behaviors.same();
+            }));
     session.hold(NAME, 1);
     startPaused(RaftSingletonActor.of(slow, "one").withStopMessage("stop"), 1);
     run(() -> session.offered(NAME).handOver(1));
@@ -165,11 +162,10 @@ class InstanceMailboxTest {
   @Test
   void the_comparator_of_a_priority_mailbox_does_not_see_the_stop_signal() {
     Behavior<Object> plain =
-        Behaviors.receiveMessage(
-            message -> {
-              heard.add(message);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(message -> {
+          heard.add(message);
+          return Behaviors.same();
+        });
     ActorRef<Object> proxy =
         startPaused(
             RaftSingletonActor.of(plain, "one")
@@ -187,11 +183,10 @@ class InstanceMailboxTest {
     session.hold(NAME, 1);
     ActorRef<Object> proxy =
         startPaused(RaftSingletonActor.of(listener, "one").withStopMessage("stop"), 1);
-    run(
-        () -> {
-          IntStream.range(0, 2000).forEach(proxy::tell);
-          session.offered(NAME).handOver(1);
-        });
+    run(() -> {
+      IntStream.range(0, 2000).forEach(proxy::tell);
+      session.offered(NAME).handOver(1);
+    });
     assertThat(heard.indexOf("stop")).isEqualTo(2001);
   }
 
@@ -212,16 +207,14 @@ class InstanceMailboxTest {
   @Test
   void with_a_bounded_mailbox_the_stop_message_can_cancel_a_queued_receive_timeout() {
     Behavior<Object> cancelling =
-        Behaviors.setup(
-            context -> {
-              context.setReceiveTimeout(Duration.ofSeconds(1), "idle");
-              return Behaviors.receiveMessage(
-                  message -> {
-                    heard.add(message);
-                    context.cancelReceiveTimeout();
-                    return Behaviors.same();
-                  });
-            });
+        Behaviors.setup(context -> {
+          context.setReceiveTimeout(Duration.ofSeconds(1), "idle");
+          return Behaviors.receiveMessage(message -> {
+            heard.add(message);
+            context.cancelReceiveTimeout();
+            return Behaviors.same();
+          });
+        });
     session.hold(NAME, 1);
     startPaused(
         RaftSingletonActor.of(cancelling, "one")

@@ -28,46 +28,44 @@ final class Nodes implements AutoCloseable {
     Map<String, Integer> ports = freePorts();
     String members =
         ports.entrySet().stream()
-            .map(
-                entry ->
-                    "{ id = %s, host = \"127.0.0.1\", port = %d }"
-                        .formatted(entry.getKey(), entry.getValue()))
+            .map(entry ->
+                "{ id = %s, host = \"127.0.0.1\", port = %d }"
+                    .formatted(entry.getKey(), entry.getValue()))
             .collect(Collectors.joining(", ", "[", "]"));
-    ports.forEach(
-        (id, port) -> {
-          Config config =
-              ConfigFactory.parseString(
-                      """
-                      include classpath("pekko-raft-application.conf")
-                      pekko.loglevel = ERROR
-                      pekko.actor {
-                        provider = remote
-                        serializers.invoices = "io.pekkoraft.singleton.example.InvoiceSerializer"
-                        serialization-bindings {
-                          "io.pekkoraft.singleton.example.InvoiceNumbers$Command" = invoices
-                          "io.pekkoraft.singleton.example.InvoiceNumbers$Issued" = invoices
-                        }
-                      }
-                      pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
-                      pekko.coordinated-shutdown {
-                        exit-jvm = off
-                        run-by-jvm-shutdown-hook = off
-                        run-by-actor-system-terminate = off
-                      }
-                      pekko-raft.node { id = %s, data-dir = "%s", members = %s }
-                      pekko-raft.persistence.journal.segment-size = 1 MiB
-                      pekko-raft.coordination.rebalance-after = 1 s
-                      """
-                          .formatted(port, id, directory.resolve(id), members))
-                  .withFallback(ConfigFactory.load());
-          running.put(
-              id,
-              ActorSystem.create(
-                  Behaviors.empty(),
-                  "billing",
-                  ActorSystemSetup.create(
-                      BootstrapSetup.create(config), RaftClusterSingleton.setup())));
-        });
+    ports.forEach((id, port) -> {
+      Config config =
+          ConfigFactory.parseString(
+                  """
+                  include classpath("pekko-raft-application.conf")
+                  pekko.loglevel = ERROR
+                  pekko.actor {
+                    provider = remote
+                    serializers.invoices = "io.pekkoraft.singleton.example.InvoiceSerializer"
+                    serialization-bindings {
+                      "io.pekkoraft.singleton.example.InvoiceNumbers$Command" = invoices
+                      "io.pekkoraft.singleton.example.InvoiceNumbers$Issued" = invoices
+                    }
+                  }
+                  pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
+                  pekko.coordinated-shutdown {
+                    exit-jvm = off
+                    run-by-jvm-shutdown-hook = off
+                    run-by-actor-system-terminate = off
+                  }
+                  pekko-raft.node { id = %s, data-dir = "%s", members = %s }
+                  pekko-raft.persistence.journal.segment-size = 1 MiB
+                  pekko-raft.coordination.rebalance-after = 1 s
+                  """
+                      .formatted(port, id, directory.resolve(id), members))
+              .withFallback(ConfigFactory.load());
+      running.put(
+          id,
+          ActorSystem.create(
+              Behaviors.empty(),
+              "billing",
+              ActorSystemSetup.create(
+                  BootstrapSetup.create(config), RaftClusterSingleton.setup())));
+    });
   }
 
   private static Map<String, Integer> freePorts() throws IOException {

@@ -28,19 +28,17 @@ class PausedSingletonTest {
   /** A child goes on until its pause has reached it, so its lease ends only between handlers. */
   @Test
   void pausing_a_singleton_violates_none_of_pekkos_guarantees_for_its_child() {
-    RandomPauses.checkWithLatePauses(
-        (cluster, name, behavior, props) -> {
-          List<ActorRef<Object>> children = new ArrayList<>();
-          Behavior<Object> parent =
-              Behaviors.setup(
-                  context -> {
-                    children.add(context.spawnAnonymous(behavior, props));
-                    return Behaviors.ignore();
-                  });
-          Consumer<Boolean> lease = start(cluster, name, parent, Props.empty()).lease();
-          cluster.await("a child", Duration.ofSeconds(1), () -> !children.isEmpty());
-          return new RandomPauses.Pausable(children.get(0), lease);
-        });
+    RandomPauses.checkWithLatePauses((cluster, name, behavior, props) -> {
+      List<ActorRef<Object>> children = new ArrayList<>();
+      Behavior<Object> parent =
+          Behaviors.setup(context -> {
+            children.add(context.spawnAnonymous(behavior, props));
+            return Behaviors.ignore();
+          });
+      Consumer<Boolean> lease = start(cluster, name, parent, Props.empty()).lease();
+      cluster.await("a child", Duration.ofSeconds(1), () -> !children.isEmpty());
+      return new RandomPauses.Pausable(children.get(0), lease);
+    });
   }
 
   private static RandomPauses.Pausable start(

@@ -125,19 +125,17 @@ class RaftClusterSingletonTest {
             .init(
                 SingletonActor.of(counter(), "elsewhere")
                     .withSettings(settings.withRole("frontend").withBufferSize(1)));
-    heard.awaitAssert(
-        () -> {
-          assertThat(session.offers).containsOnlyKeys("singleton/here");
-          return true;
-        });
+    heard.awaitAssert(() -> {
+      assertThat(session.offers).containsOnlyKeys("singleton/here");
+      return true;
+    });
     elsewhere.tell("one");
     elsewhere.tell("two");
-    heard.awaitAssert(
-        () -> {
-          assertThat(RaftSingleton.get(system).status("elsewhere").orElseThrow().dropped())
-              .isEqualTo(1);
-          return true;
-        });
+    heard.awaitAssert(() -> {
+      assertThat(RaftSingleton.get(system).status("elsewhere").orElseThrow().dropped())
+          .isEqualTo(1);
+      return true;
+    });
   }
 
   @Test

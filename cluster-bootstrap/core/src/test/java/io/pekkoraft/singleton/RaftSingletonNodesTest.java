@@ -133,13 +133,11 @@ class RaftSingletonNodesTest {
   private void init(Nodes nodes, List<String> names) {
     nodes
         .running()
-        .forEach(
-            (id, system) ->
-                names.forEach(
-                    name ->
-                        proxies
-                            .computeIfAbsent(name, any -> new HashMap<>())
-                            .put(id, init(system, id, name))));
+        .forEach((id, system) ->
+            names.forEach(name ->
+                proxies
+                    .computeIfAbsent(name, any -> new HashMap<>())
+                    .put(id, init(system, id, name))));
   }
 
   private ActorRef<String> init(ActorSystem<?> system, String id, String name) {

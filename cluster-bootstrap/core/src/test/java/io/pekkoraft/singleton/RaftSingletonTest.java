@@ -123,11 +123,10 @@ class RaftSingletonTest {
 
   private void awaitOffers(String... names) {
     kit.createTestProbe()
-        .awaitAssert(
-            () -> {
-              assertThat(session.offers).containsOnlyKeys(names);
-              return true;
-            });
+        .awaitAssert(() -> {
+          assertThat(session.offers).containsOnlyKeys(names);
+          return true;
+        });
   }
 
   private static RaftSingletonActor<String> singleton(String name) {

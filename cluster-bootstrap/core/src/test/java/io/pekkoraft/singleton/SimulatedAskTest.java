@@ -95,61 +95,54 @@ class SimulatedAskTest {
   }
 
   private static Behavior<Command> counter(int count) {
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command instanceof Next next) {
-            next.replyTo().tell(count);
-          } else if (command instanceof NextEven even) {
-            even.replyTo()
-                .tell(count % 2 == 0 ? StatusReply.success(count) : StatusReply.error("odd"));
-          }
-          return counter(count + 1);
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command instanceof Next next) {
+        next.replyTo().tell(count);
+      } else if (command instanceof NextEven even) {
+        even.replyTo().tell(count % 2 == 0 ? StatusReply.success(count) : StatusReply.error("odd"));
+      }
+      return counter(count + 1);
+    });
   }
 
   /** Passes commands on. After a crash, it keeps them for a backoff with a random length. */
   private static Behavior<Command> relay(ActorRef<Command> proxy) {
     return Behaviors.supervise(
-            Behaviors.<Command>receiveMessage(
-                command -> {
-                  if (command instanceof Crash crash) {
-                    throw new IllegalStateException(crash.why());
-                  }
-                  proxy.tell(command);
-                  return Behaviors.same();
-                }))
+            Behaviors.<Command>receiveMessage(command -> {
+              if (command instanceof Crash crash) {
+                throw new IllegalStateException(crash.why());
+              }
+              proxy.tell(command);
+              return Behaviors.same();
+            }))
         .onFailure(
             SupervisorStrategy.restartWithBackoff(
                 Duration.ofMillis(50), Duration.ofMillis(100), 0.5));
   }
 
   private static Behavior<String> client(String name, List<String> outcomes) {
-    return Behaviors.setup(
-        context -> {
-          ActorSystem<Void> system = context.getSystem();
-          ActorRef<Command> proxy =
-              RaftSingleton.get(system).init(RaftSingletonActor.of(counter(0), "counter"));
-          for (int i = 0; i < 6; i++) {
-            ActorRef<Command> relay = context.spawn(relay(proxy), "relay" + i);
-            system.receptionist().tell(Receptionist.register(RELAYS, relay));
+    return Behaviors.setup(context -> {
+      ActorSystem<Void> system = context.getSystem();
+      ActorRef<Command> proxy =
+          RaftSingleton.get(system).init(RaftSingletonActor.of(counter(0), "counter"));
+      for (int i = 0; i < 6; i++) {
+        ActorRef<Command> relay = context.spawn(relay(proxy), "relay" + i);
+        system.receptionist().tell(Receptionist.register(RELAYS, relay));
+      }
+      ActorRef<Command> router = context.spawn(Routers.group(RELAYS).withRandomRouting(), "router");
+      Lease lease = LeaseProvider.get(system).getLease("report", "pekko-raft.lease", name);
+      return Behaviors.withTimers(timers -> {
+        timers.startTimerWithFixedDelay(TICK, Duration.ofMillis(500));
+        return Behaviors.receiveMessage(message -> {
+          if (message.equals(TICK)) {
+            askInEveryWay(context, proxy, router, lease);
+          } else {
+            outcomes.add(name + " " + message);
           }
-          ActorRef<Command> router =
-              context.spawn(Routers.group(RELAYS).withRandomRouting(), "router");
-          Lease lease = LeaseProvider.get(system).getLease("report", "pekko-raft.lease", name);
-          return Behaviors.withTimers(
-              timers -> {
-                timers.startTimerWithFixedDelay(TICK, Duration.ofMillis(500));
-                return Behaviors.receiveMessage(
-                    message -> {
-                      if (message.equals(TICK)) {
-                        askInEveryWay(context, proxy, router, lease);
-                      } else {
-                        outcomes.add(name + " " + message);
-                      }
-                      return Behaviors.same();
-                    });
-              });
+          return Behaviors.same();
         });
+      });
+    });
   }
 
   private static void askInEveryWay(

@@ -71,18 +71,17 @@ class TenureTest {
    * on "stop".
    */
   private Behavior<String> instance(FencingToken token) {
-    return Behaviors.setup(
-        context -> {
-          tokenAtTheStart.add(status().token());
-          say(token, "started");
-          return Behaviors.receive(String.class)
-              .onMessageEquals("stop", Behaviors::stopped)
-              .onMessageEquals("fail", TenureTest::fail)
-              .onMessageEquals("hang", this::hang)
-              .onMessage(String.class, message -> say(token, message))
-              .onSignal(PostStop.class, stopped -> say(token, "stopped"))
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      tokenAtTheStart.add(status().token());
+      say(token, "started");
+      return Behaviors.receive(String.class)
+          .onMessageEquals("stop", Behaviors::stopped)
+          .onMessageEquals("fail", TenureTest::fail)
+          .onMessageEquals("hang", this::hang)
+          .onMessage(String.class, message -> say(token, message))
+          .onSignal(PostStop.class, stopped -> say(token, "stopped"))
+          .build();
+    });
   }
 
   private Behavior<String> say(FencingToken token, String text) {

@@ -22,11 +22,10 @@ class UserGuardianTest {
 
   private Behavior<String> reporting(String name, CompletableFuture<Boolean> mayStop) {
     return Behaviors.receive(String.class)
-        .onAnyMessage(
-            message -> {
-              heard.add(name + " " + message);
-              return Behaviors.same();
-            })
+        .onAnyMessage(message -> {
+          heard.add(name + " " + message);
+          return Behaviors.same();
+        })
         .onSignal(
             PostStop.class,
             stopped -> {

@@ -55,10 +55,9 @@ public final class JournalPlacement {
     List<StorageNode> nodes = new ArrayList<>();
     table
         .nodes()
-        .forEach(
-            (id, node) ->
-                nodes.add(
-                    new StorageNode(id.value(), node.zone(), node.isRetired(), partitionsOn(id))));
+        .forEach((id, node) ->
+            nodes.add(
+                new StorageNode(id.value(), node.zone(), node.isRetired(), partitionsOn(id))));
     return List.copyOf(nodes);
   }
 
@@ -81,14 +80,13 @@ public final class JournalPlacement {
   public Optional<ReplicaMove> move() {
     PlacementTable.Progress progress = table.progress();
     return Optional.ofNullable(table.move())
-        .map(
-            move ->
-                new ReplicaMove(
-                    move.partition(),
-                    Optional.ofNullable(move.from()).map(NodeId::value),
-                    Optional.ofNullable(move.to()).map(NodeId::value),
-                    progress == null ? OptionalLong.empty() : OptionalLong.of(progress.entries()),
-                    progress == null ? 0 : progress.snapshotBytes()));
+        .map(move ->
+            new ReplicaMove(
+                move.partition(),
+                Optional.ofNullable(move.from()).map(NodeId::value),
+                Optional.ofNullable(move.to()).map(NodeId::value),
+                progress == null ? OptionalLong.empty() : OptionalLong.of(progress.entries()),
+                progress == null ? 0 : progress.snapshotBytes()));
   }
 
   /** Returns whether no move is under way or needed. If so, retired nodes hold no replicas. */

@@ -51,11 +51,10 @@ class PersistentSingletonTest {
       return (before, command) ->
           Effect()
               .persist(command)
-              .thenRun(
-                  (Integer count) -> {
-                    stored = count;
-                    work.run();
-                  });
+              .thenRun((Integer count) -> {
+                stored = count;
+                work.run();
+              });
     }
 
     @Override
@@ -66,11 +65,10 @@ class PersistentSingletonTest {
 
   private ActorRef<String> proxy(ActorSystem<?> system) {
     Behavior<String> counter =
-        Behaviors.setup(
-            context -> {
-              host = system.settings().config().getString("pekko-raft.node.id");
-              return new Counter();
-            });
+        Behaviors.setup(context -> {
+          host = system.settings().config().getString("pekko-raft.node.id");
+          return new Counter();
+        });
     return RaftSingleton.get(system).init(RaftSingletonActor.of(counter, "counter"));
   }
 

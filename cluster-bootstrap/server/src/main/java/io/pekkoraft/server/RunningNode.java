@@ -135,12 +135,11 @@ final class RunningNode implements ServedNode {
           PekkoRaft.get(system)
               .start(
                   RaftGroupSetup.of(configuration.group(), state)
-                      .onFailure(
-                          failure -> {
-                            if (!failure.takesPart()) {
-                              onFailure.accept(failure);
-                            }
-                          }));
+                      .onFailure(failure -> {
+                        if (!failure.takesPart()) {
+                          onFailure.accept(failure);
+                        }
+                      }));
       RunningNode node = new RunningNode(configuration, system, state, member, metrics);
       node.watchHttpCertificate();
       node.serveHttp();
@@ -158,25 +157,24 @@ final class RunningNode implements ServedNode {
    * fatal one.
    */
   private static NodeObservers laterFailureObserver(Consumer<OperatorException> onFailure) {
-    return new NodeObservers(
-        (group, self) ->
-            new NodeObserver() {
-              private boolean hasReported;
+    return new NodeObservers((group, self) ->
+        new NodeObserver() {
+          private boolean hasReported;
 
-              @Override
-              public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
-                hasReported |= cause != null;
-              }
+          @Override
+          public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
+            hasReported |= cause != null;
+          }
 
-              @Override
-              public void failed(String reason, Throwable cause) {
-                if (hasReported) {
-                  onFailure.accept(
-                      OperatorException.failed(
-                          "the node can no longer take part in the group: " + reason));
-                }
-              }
-            });
+          @Override
+          public void failed(String reason, Throwable cause) {
+            if (hasReported) {
+              onFailure.accept(
+                  OperatorException.failed(
+                      "the node can no longer take part in the group: " + reason));
+            }
+          }
+        });
   }
 
   @SuppressWarnings("resource") // the metrics live as long as the process

@@ -144,10 +144,9 @@ final class MockNodes implements AutoCloseable {
 
   private String members() {
     return servers.keySet().stream()
-        .map(
-            id ->
-                "{'id':'%s','http':'%s','address':'pekko://s@%1$s:1','votes':true,'leads':%s,'answers':true,'lacks':0,'snapshotBytes':0}"
-                    .formatted(id, address(id), id.equals(leader)))
+        .map(id ->
+            "{'id':'%s','http':'%s','address':'pekko://s@%1$s:1','votes':true,'leads':%s,'answers':true,'lacks':0,'snapshotBytes':0}"
+                .formatted(id, address(id), id.equals(leader)))
         .collect(Collectors.joining(",", "[", "]"));
   }
 

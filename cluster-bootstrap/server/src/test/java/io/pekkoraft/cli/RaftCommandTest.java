@@ -30,13 +30,12 @@ class RaftCommandTest {
     Map<String, CommandLine> commands =
         new TreeMap<>(new CommandLine(new RaftCommand()).getSubcommands());
     commands.remove("help");
-    commands.forEach(
-        (name, command) -> {
-          assertThat(command.getUsageMessage())
-              .contains("  raft " + name)
-              .containsAnyOf("--json", "raft server");
-          assertThat(manual).contains("raft " + name);
-        });
+    commands.forEach((name, command) -> {
+      assertThat(command.getUsageMessage())
+          .contains("  raft " + name)
+          .containsAnyOf("--json", "raft server");
+      assertThat(manual).contains("raft " + name);
+    });
     assertThat(Run.raft("put", "--help").done())
         .startsWith("usage: raft put ")
         .contains("Examples:");

@@ -33,10 +33,9 @@ class ReleasedOutputTest {
     Files.writeString(
         data.resolve("cluster.conf"),
         Stream.of("c", "a")
-            .map(
-                id ->
-                    "{ id = %s, host = \"127.0.0.1\", port = 1, http-port = %s }"
-                        .formatted(id, nodes.address(id).replaceFirst(".*:", "")))
+            .map(id ->
+                "{ id = %s, host = \"127.0.0.1\", port = 1, http-port = %s }"
+                    .formatted(id, nodes.address(id).replaceFirst(".*:", "")))
             .collect(Collectors.joining(",", "pekko-raft.node.members = [", "]")));
     nodes.on("POST /snapshot", "200 {'index':9}");
   }

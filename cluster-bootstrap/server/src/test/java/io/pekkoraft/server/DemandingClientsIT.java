@@ -109,11 +109,10 @@ class DemandingClientsIT {
       System.out.println(heap + ": answers " + crowd.statuses + ", keys " + crowd.confirmed.size());
 
       for (int port : httpPorts) {
-        crowd.confirmed.forEach(
-            (path, size) -> {
-              String value = await(port, "GET " + path, 200, directory);
-              assertThat(value.equals(Crowd.value(path, size))).as(path).isTrue();
-            });
+        crowd.confirmed.forEach((path, size) -> {
+          String value = await(port, "GET " + path, 200, directory);
+          assertThat(value.equals(Crowd.value(path, size))).as(path).isTrue();
+        });
       }
       await(httpPorts.get(0), "DELETE /kv?all=true", 200, directory);
       await(httpPorts.get(0), "DELETE /map/m?all=true", 200, directory);

@@ -97,10 +97,9 @@ class EarlyMessageTest {
   }
 
   private static Behavior<String> into(BlockingQueue<String> queue) {
-    return Behaviors.receiveMessage(
-        message -> {
-          queue.add(message);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      queue.add(message);
+      return Behaviors.same();
+    });
   }
 }

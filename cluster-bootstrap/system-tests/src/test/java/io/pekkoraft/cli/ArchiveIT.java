@@ -104,9 +104,8 @@ class ArchiveIT {
         request.build() + " succeeds",
         () ->
             HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .handle(
-                    (answer, failure) ->
-                        failure == null && answer.statusCode() < 300 && bodies.add(answer.body()))
+                .handle((answer, failure) ->
+                    failure == null && answer.statusCode() < 300 && bodies.add(answer.body()))
                 .join(),
         () -> nodes.stream().map(RunningProgram::output).toList());
     return bodies.get(0);

@@ -19,10 +19,9 @@ final class CartsDatabase implements AutoCloseable {
   /** The JDBC plugin and its dependencies. */
   static final List<String> JARS =
       Stream.of(Program.CLASS_PATH.split(":", -1))
-          .filter(
-              jar ->
-                  jar.matches(
-                      ".*/(pekko-persistence-jdbc|slick|scala-reflect|HikariCP|postgresql)[^/]*"))
+          .filter(jar ->
+              jar.matches(
+                  ".*/(pekko-persistence-jdbc|slick|scala-reflect|HikariCP|postgresql)[^/]*"))
           .toList();
 
   private final Path directory;

@@ -213,9 +213,8 @@ final class CartsPods implements AutoCloseable {
   /** Runs the script of the CronJob, with a {@code getent} that knows the running pods. */
   void runBackupJob() throws IOException {
     StringBuilder getent = new StringBuilder("getent() { case \"$*\" in\n");
-    addresses.forEach(
-        (pod, address) ->
-            getent.append("'hosts carts-%d.carts') echo \"%s  $2\" ;;\n".formatted(pod, address)));
+    addresses.forEach((pod, address) ->
+        getent.append("'hosts carts-%d.carts') echo \"%s  $2\" ;;\n".formatted(pod, address)));
     job(getent + "*) return 2 ;; esac; }\n" + inManifest("(?s)- \\|(.*?)resources:"))
         .variables(secret)
         .output();

@@ -32,10 +32,9 @@ final class CartsShoppers {
   /** Calls {@link #fill}, and waits until the read model has counted each write once. */
   void fillAndCount(CartsClient client, int node) {
     fill(client, node);
-    items.forEach(
-        (product, quantity) ->
-            client.awaitAnswer(
-                node, "/products/" + product, "200 {\"inCarts\":" + CARTS * quantity + "}"));
+    items.forEach((product, quantity) ->
+        client.awaitAnswer(
+            node, "/products/" + product, "200 {\"inCarts\":" + CARTS * quantity + "}"));
   }
 
   /** Adds a product to each cart. A restore of the preceding backup must undo these writes. */

@@ -120,11 +120,10 @@ class InterruptedCommandIT {
 
     @Override
     protected int run(Console console) {
-      SignalGuard.writing(
-          () -> {
-            console.say("writing");
-            return catchThrowable(new CountDownLatch(1)::await);
-          });
+      SignalGuard.writing(() -> {
+        console.say("writing");
+        return catchThrowable(new CountDownLatch(1)::await);
+      });
       new CompletableFuture<Boolean>().completeOnTimeout(true, 500, MILLISECONDS).join();
       console.say("the directory is replaced");
       return DONE;

@@ -51,10 +51,8 @@ class SingletonExampleIT {
                   .results()
                   .reduce((earlier, later) -> later)
                   .filter(host -> token(host) > earlierToken)
-                  .filter(
-                      host ->
-                          output.lines().filter(line -> line.endsWith(token(host) + ".")).count()
-                              >= 3);
+                  .filter(host ->
+                      output.lines().filter(line -> line.endsWith(token(host) + ".")).count() >= 3);
             })
         .orElseThrow(() -> new AssertionError(run.output()));
   }

@@ -230,10 +230,9 @@ class DamagedFileTest {
         List<Path> files =
             files(cluster, "a", DATA).keySet().stream()
                 .filter(file -> !file.toString().matches(".*/(set-aside-|group-coordination).*"))
-                .filter(
-                    file ->
-                        damage == Damage.REMOVED
-                            || !(file.endsWith("STARTED") || file.endsWith("RETURNED")))
+                .filter(file ->
+                    damage == Damage.REMOVED
+                        || !(file.endsWith("STARTED") || file.endsWith("RETURNED")))
                 .toList();
         count = files.size();
         restart(cluster, "a", files.get(i), damage);

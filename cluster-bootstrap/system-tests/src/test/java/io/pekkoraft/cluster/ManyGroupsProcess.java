@@ -146,15 +146,14 @@ public final class ManyGroupsProcess {
       var unused =
           group
               .propose(COMMAND, TIMEOUT)
-              .thenAccept(
-                  outcome -> {
-                    if (outcome instanceof Outcome.Committed && !isOver) {
-                      committed.incrementAndGet();
-                      write(group);
-                    } else {
-                      writers.countDown();
-                    }
-                  });
+              .thenAccept(outcome -> {
+                if (outcome instanceof Outcome.Committed && !isOver) {
+                  committed.incrementAndGet();
+                  write(group);
+                } else {
+                  writers.countDown();
+                }
+              });
     }
   }
 

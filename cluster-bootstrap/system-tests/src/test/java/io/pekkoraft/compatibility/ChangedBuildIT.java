@@ -179,9 +179,8 @@ class ChangedBuildIT {
   private void start(Path build, String id) {
     String members =
         IDS.stream()
-            .map(
-                one ->
-                    "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, ports.get(one)))
+            .map(one ->
+                "{ id = %s, host = \"127.0.0.1\", port = %d }".formatted(one, ports.get(one)))
             .collect(Collectors.joining(", "));
     String configuration =
         """

@@ -117,10 +117,8 @@ class ProceduresIT {
     List<String> members =
         listed
             .chars()
-            .mapToObj(
-                id ->
-                    "{ id = %c, host = 127.0.0.1, port = %d }"
-                        .formatted(id, port + IDS.indexOf(id)))
+            .mapToObj(id ->
+                "{ id = %c, host = 127.0.0.1, port = %d }".formatted(id, port + IDS.indexOf(id)))
             .toList();
     for (int n = 0; n < ids.length(); n++) {
       char id = ids.charAt(n);

@@ -76,12 +76,11 @@ class ReleasedProgramsIT {
 
   static Stream<Arguments> projectsWithTests() {
     return Release.supported().stream()
-        .flatMap(
-            release ->
-                projects(release).stream()
-                    .map(ReleasedProgramsIT::name)
-                    .filter(name -> !name.matches(STARTED))
-                    .map(name -> Arguments.of(release, name)));
+        .flatMap(release ->
+            projects(release).stream()
+                .map(ReleasedProgramsIT::name)
+                .filter(name -> !name.matches(STARTED))
+                .map(name -> Arguments.of(release, name)));
   }
 
   @ParameterizedTest

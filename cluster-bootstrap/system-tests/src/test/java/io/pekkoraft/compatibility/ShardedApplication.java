@@ -77,11 +77,10 @@ final class ShardedApplication {
 
   private ActorRef<MemberRemoved> reporterOfRemovals() {
     return system.systemActorOf(
-        Behaviors.receiveMessage(
-            removed -> {
-              Report.say("removed", removed.member().address());
-              return Behaviors.same();
-            }),
+        Behaviors.receiveMessage(removed -> {
+          Report.say("removed", removed.member().address());
+          return Behaviors.same();
+        }),
         "removals",
         Props.empty());
   }

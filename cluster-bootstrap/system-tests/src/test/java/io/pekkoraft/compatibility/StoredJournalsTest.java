@@ -139,10 +139,9 @@ class StoredJournalsTest {
       }
       for (CoordinationTable table : tables) {
         Waiting.await("the roster")
-            .untilAsserted(
-                () ->
-                    assertThat(describe(new Roster(table.view())))
-                        .containsExactlyInAnyOrderElementsOf(stored));
+            .untilAsserted(() ->
+                assertThat(describe(new Roster(table.view())))
+                    .containsExactlyInAnyOrderElementsOf(stored));
       }
     }
   }
@@ -188,9 +187,8 @@ class StoredJournalsTest {
 
   private static Stream<Arguments> backups(Release first, String directory) {
     return Release.since(first).stream()
-        .flatMap(
-            release ->
-                Stream.of(PARTITIONED, PLACED).map(zip -> Arguments.of(release, zip, directory)));
+        .flatMap(release ->
+            Stream.of(PARTITIONED, PLACED).map(zip -> Arguments.of(release, zip, directory)));
   }
 
   @ParameterizedTest

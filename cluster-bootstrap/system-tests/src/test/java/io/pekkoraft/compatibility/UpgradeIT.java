@@ -313,11 +313,10 @@ class UpgradeIT {
   private void checkWatch(String id) throws InterruptedException {
     await(id + " sees all keys", () -> process(id).said("saw").size() >= rounds.size());
     List<String> written = rounds.stream().map(round -> "key-" + round.number(0)).toList();
-    board.change(
-        () ->
-            assertThat(process(id).said("saw").stream().map(saw -> saw.text(0)))
-                .as("what %s saw", id)
-                .containsExactlyInAnyOrderElementsOf(written));
+    board.change(() ->
+        assertThat(process(id).said("saw").stream().map(saw -> saw.text(0)))
+            .as("what %s saw", id)
+            .containsExactlyInAnyOrderElementsOf(written));
   }
 
   private void letLead(String id) throws InterruptedException {
@@ -370,11 +369,10 @@ class UpgradeIT {
             report -> board.change(() -> note(id, report, reports)));
     running.put(id, new Running(process, reports));
     await(id + " starts", () -> !process(id).said("code").isEmpty());
-    board.change(
-        () ->
-            assertThat(Path.of(URI.create(reports.get(0).text(0))).startsWith(builds))
-                .as("%s runs a release", id)
-                .isEqualTo(!classPath.equals(PRESENT)));
+    board.change(() ->
+        assertThat(Path.of(URI.create(reports.get(0).text(0))).startsWith(builds))
+            .as("%s runs a release", id)
+            .isEqualTo(!classPath.equals(PRESENT)));
   }
 
   private void note(String id, Report report, List<Report> reports) {

@@ -146,29 +146,27 @@ class WireTest {
   void the_messages_of_a_release_can_be_decoded(Release release) throws IOException {
     Map<String, String> examples = read(release.baselines().resolve(FILE));
     assertThat(examples).hasSizeGreaterThan(50);
-    examples.forEach(
-        (example, encoded) -> {
-          byte[] today = reencode(example, HEX.parseHex(encoded));
-          assertThat(HEX.formatHex(today).substring(2 * bodyAt(example)))
-              .as(example)
-              .startsWith(encoded.substring(2 * bodyAt(example)));
-        });
+    examples.forEach((example, encoded) -> {
+      byte[] today = reencode(example, HEX.parseHex(encoded));
+      assertThat(HEX.formatHex(today).substring(2 * bodyAt(example)))
+          .as(example)
+          .startsWith(encoded.substring(2 * bodyAt(example)));
+    });
   }
 
   @Test
   void fields_appended_by_a_later_version_are_ignored() {
     examples()
-        .forEach(
-            (example, encoded) -> {
-              byte[] later = Arrays.copyOf(encoded, encoded.length + 3);
-              later[encoded.length + (SHORTENED.contains(example) ? 1 : 0)] = 1;
-              if (bodyAt(example) > 0) {
-                updateChecksum(later);
-              }
-              assertThat(kind(example).equals("head") ? encoded : reencode(example, later))
-                  .as(example)
-                  .isEqualTo(encoded);
-            });
+        .forEach((example, encoded) -> {
+          byte[] later = Arrays.copyOf(encoded, encoded.length + 3);
+          later[encoded.length + (SHORTENED.contains(example) ? 1 : 0)] = 1;
+          if (bodyAt(example) > 0) {
+            updateChecksum(later);
+          }
+          assertThat(kind(example).equals("head") ? encoded : reencode(example, later))
+              .as(example)
+              .isEqualTo(encoded);
+        });
   }
 
   private static void updateChecksum(byte[] frame) {
@@ -205,18 +203,15 @@ class WireTest {
     Map<String, byte[]> all = new TreeMap<>();
     EnvelopeSerializer members = new EnvelopeSerializer();
     MessageExamples.ofMembers()
-        .forEach(
-            (name, message) ->
-                all.put(
-                    "member " + name,
-                    members.toBinary(new Envelope(MessageExamples.HEADER, message))));
+        .forEach((name, message) ->
+            all.put(
+                "member " + name, members.toBinary(new Envelope(MessageExamples.HEADER, message))));
     ClientSerializer clients = new ClientSerializer();
     MessageExamples.ofClients()
-        .forEach(
-            (name, message) ->
-                all.put(
-                    "client " + name,
-                    clients.toBinary(new ClientEnvelope("pekko://s@h:1", -3, true, message))));
+        .forEach((name, message) ->
+            all.put(
+                "client " + name,
+                clients.toBinary(new ClientEnvelope("pekko://s@h:1", -3, true, message))));
     all.put(
         "client of another version",
         clients.toBinary(new ClientEnvelope("pekko://s@h:1", -3, false, 2, null)));

@@ -67,10 +67,9 @@ public final class ChildProcess {
         Program.java(Program.CLASS_PATH, main.getName(), all)
             .with(arguments)
             .under(wrapper)
-            .onLine(
-                line ->
-                    Report.parse(line)
-                        .ifPresentOrElse(reports, () -> rest.println(pid.join() + " " + line)))
+            .onLine(line ->
+                Report.parse(line)
+                    .ifPresentOrElse(reports, () -> rest.println(pid.join() + " " + line)))
             .start();
     pid.complete(process.pid());
     var unused = process.endOfOutput().thenRun(rest::close);

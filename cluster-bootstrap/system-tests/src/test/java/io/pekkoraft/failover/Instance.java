@@ -54,15 +54,13 @@ final class Instance extends AbstractBehavior<String> {
      * @param holds tests whether, in this node's view, the lease with a given token is still valid
      */
     Behavior<String> behavior(LongSupplier token, LongPredicate holds) {
-      return Behaviors.setup(
-          context -> {
-            long mine = token.getAsLong();
-            // No other instance has this name.
-            String name =
-                node + "/" + ProcessHandle.current().pid() + "/" + COUNT.incrementAndGet();
-            FencedResource resource = FencedResource.at(resourceAddress);
-            return new Instance(context, name, mine, () -> holds.test(mine), resource);
-          });
+      return Behaviors.setup(context -> {
+        long mine = token.getAsLong();
+        // No other instance has this name.
+        String name = node + "/" + ProcessHandle.current().pid() + "/" + COUNT.incrementAndGet();
+        FencedResource resource = FencedResource.at(resourceAddress);
+        return new Instance(context, name, mine, () -> holds.test(mine), resource);
+      });
     }
   }
 

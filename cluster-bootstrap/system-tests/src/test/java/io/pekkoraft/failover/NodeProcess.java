@@ -46,13 +46,12 @@ public final class NodeProcess {
   }
 
   public void start() throws IOException {
-    board.change(
-        () -> {
-          ready = false;
-          forgetAnswer();
-          complete = false;
-          leads = false;
-        });
+    board.change(() -> {
+      ready = false;
+      forgetAnswer();
+      complete = false;
+      leads = false;
+    });
     processes.put(
         id(),
         ChildProcess.start(

@@ -35,10 +35,8 @@ final class RaftHosting implements Hosting {
   static Config configuration(NodeArguments node) {
     String members =
         node.members().keySet().stream()
-            .map(
-                id ->
-                    "{ id = %s, host = \"%s\", port = %d }"
-                        .formatted(id, node.host(id), node.port(id)))
+            .map(id ->
+                "{ id = %s, host = \"%s\", port = %d }".formatted(id, node.host(id), node.port(id)))
             .collect(Collectors.joining(", "));
     return ConfigFactory.parseString(
         """

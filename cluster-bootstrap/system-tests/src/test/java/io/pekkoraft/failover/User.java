@@ -22,12 +22,11 @@ final class User {
   private final String node;
   private final String replyTo;
   private final ScheduledExecutorService clock =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "user");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "user");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private @Nullable ScheduledFuture<?> asking;
   private long asked;
@@ -41,16 +40,15 @@ final class User {
   }
 
   private Behavior<String> answers() {
-    return Behaviors.receiveMessage(
-        text -> {
-          long now = System.nanoTime();
-          Question.Answer answer = Question.Answer.parse(text);
-          if (!answer.instance().equals(lastAnsweredBy)) {
-            lastAnsweredBy = answer.instance();
-            Report.say("answered", answer.instance(), now, answer.question());
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(text -> {
+      long now = System.nanoTime();
+      Question.Answer answer = Question.Answer.parse(text);
+      if (!answer.instance().equals(lastAnsweredBy)) {
+        lastAnsweredBy = answer.instance();
+        Report.say("answered", answer.instance(), now, answer.question());
+      }
+      return Behaviors.same();
+    });
   }
 
   /** Sends questions at this interval from now on; 0 stops them. */

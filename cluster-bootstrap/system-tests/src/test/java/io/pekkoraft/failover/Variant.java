@@ -46,13 +46,12 @@ public enum Variant {
     return Arrays.stream(values())
         .filter(variant -> variant.id().equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no variant "
-                        + id
-                        + "; there are "
-                        + Arrays.stream(values()).map(Variant::id).toList()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no variant "
+                    + id
+                    + "; there are "
+                    + Arrays.stream(values()).map(Variant::id).toList()));
   }
 
   public String id() {

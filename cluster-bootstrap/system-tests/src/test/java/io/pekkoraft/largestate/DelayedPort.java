@@ -75,13 +75,12 @@ final class DelayedPort {
     to.setTcpNoDelay(true);
     BlockingQueue<Packet> underWay = new LinkedBlockingQueue<>();
     startThread(() -> read(from, underWay));
-    startThread(
-        () -> {
-          try (from;
-              to) {
-            write(underWay, to);
-          }
-        });
+    startThread(() -> {
+      try (from;
+          to) {
+        write(underWay, to);
+      }
+    });
   }
 
   private void read(Socket from, BlockingQueue<Packet> underWay) throws IOException {

@@ -69,15 +69,14 @@ final class JournalLoad {
             .eventsByTag(tag, Offset.noOffset())
             .runWith(Sink.queue(), system);
     try {
-      return medianAndP99(
-          sample -> {
-            CompletionStage<Void> written = write(from + sample, List.of(tag));
-            String id = await(seen.pull()).orElseThrow().persistenceId();
-            if (!id.equals(id(from + sample))) {
-              throw new IllegalStateException("The query delivered " + id + " out of order.");
-            }
-            await(written);
-          });
+      return medianAndP99(sample -> {
+        CompletionStage<Void> written = write(from + sample, List.of(tag));
+        String id = await(seen.pull()).orElseThrow().persistenceId();
+        if (!id.equals(id(from + sample))) {
+          throw new IllegalStateException("The query delivered " + id + " out of order.");
+        }
+        await(written);
+      });
     } finally {
       seen.cancel();
     }

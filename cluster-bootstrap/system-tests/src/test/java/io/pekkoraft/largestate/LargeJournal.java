@@ -42,12 +42,11 @@ final class LargeJournal {
     Waiting.await("the newcomer has caught up, and votes")
         .atMost(CATCHING_UP)
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              boolean votes = newcomer.appliedIndex() >= index && newcomer.isVoter();
-              peak.accumulateAndGet(newcomer.diskBytes(), Math::max);
-              return votes;
-            });
+        .until(() -> {
+          boolean votes = newcomer.appliedIndex() >= index && newcomer.isVoter();
+          peak.accumulateAndGet(newcomer.diskBytes(), Math::max);
+          return votes;
+        });
     return peak.get();
   }
 

@@ -47,11 +47,10 @@ final class LargeStateMember {
    */
   public static void main(String[] arguments) throws IOException {
     Thread.currentThread()
-        .setUncaughtExceptionHandler(
-            (thread, failure) -> {
-              System.out.println(failure);
-              Runtime.getRuntime().halt(1);
-            });
+        .setUncaughtExceptionHandler((thread, failure) -> {
+          System.out.println(failure);
+          Runtime.getRuntime().halt(1);
+        });
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),

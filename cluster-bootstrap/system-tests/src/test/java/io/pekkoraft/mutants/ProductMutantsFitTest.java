@@ -17,10 +17,9 @@ class ProductMutantsFitTest {
     assertThat(Mutant.all())
         .filteredOn(mutant -> mutant.trial() == Trial.PRODUCT)
         .isNotEmpty()
-        .allSatisfy(
-            mutant -> {
-              assertThat(mutant.violates()).isNotEmpty();
-              assertThatCode(() -> new ProductTrial(mutant.features())).doesNotThrowAnyException();
-            });
+        .allSatisfy(mutant -> {
+          assertThat(mutant.violates()).isNotEmpty();
+          assertThatCode(() -> new ProductTrial(mutant.features())).doesNotThrowAnyException();
+        });
   }
 }

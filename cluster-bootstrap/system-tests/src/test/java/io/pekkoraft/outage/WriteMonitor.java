@@ -62,11 +62,10 @@ final class WriteMonitor implements AutoCloseable {
 
   /** Starts a new measurement. */
   void watch() {
-    board.change(
-        () -> {
-          Arrays.fill(served, 0);
-          watchedSince = System.nanoTime();
-        });
+    board.change(() -> {
+      Arrays.fill(served, 0);
+      watchedSince = System.nanoTime();
+    });
   }
 
   /**

@@ -73,13 +73,12 @@ final class WritersProcess {
         nodes
             .get(node)
             .put("written-through-" + node, new byte[] {1})
-            .whenComplete(
-                (response, lost) -> {
-                  unanswered.decrementAndGet(node);
-                  if (response != null && response.statusCode() / 100 == 2) {
-                    Report.say("acknowledged", node, System.nanoTime());
-                  }
-                });
+            .whenComplete((response, lost) -> {
+              unanswered.decrementAndGet(node);
+              if (response != null && response.statusCode() / 100 == 2) {
+                Report.say("acknowledged", node, System.nanoTime());
+              }
+            });
   }
 
   private void reportStatus(String question) {

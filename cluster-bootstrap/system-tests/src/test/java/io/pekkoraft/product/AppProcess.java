@@ -102,11 +102,10 @@ final class AppProcess {
 
   /** Starts the ledger's group again, after its stop is complete. */
   void startLedger() {
-    machine.run(
-        () -> {
-          ledger = newLedger();
-          client = connect(Group.LEDGER, ledger);
-        });
+    machine.run(() -> {
+      ledger = newLedger();
+      client = connect(Group.LEDGER, ledger);
+    });
     isLedgerStopped = false;
   }
 
@@ -246,22 +245,20 @@ final class AppProcess {
     Thread simulation = Thread.currentThread();
     var unused =
         stage
-            .thenAccept(
-                result -> {
-                  if (Thread.currentThread() != simulation) {
-                    throw new IllegalStateException(
-                        "its result came on another thread, so the seed cannot repeat this run");
-                  }
-                  if (isAlive()) {
-                    handler.accept(result);
-                  }
-                })
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null && isAlive()) {
-                    run.world.problem("a stage at " + node + " has failed: " + failure.getCause());
-                  }
-                });
+            .thenAccept(result -> {
+              if (Thread.currentThread() != simulation) {
+                throw new IllegalStateException(
+                    "its result came on another thread, so the seed cannot repeat this run");
+              }
+              if (isAlive()) {
+                handler.accept(result);
+              }
+            })
+            .whenComplete((done, failure) -> {
+              if (failure != null && isAlive()) {
+                run.world.problem("a stage at " + node + " has failed: " + failure.getCause());
+              }
+            });
   }
 
   /**

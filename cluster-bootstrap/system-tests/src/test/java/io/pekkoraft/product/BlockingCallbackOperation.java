@@ -25,15 +25,13 @@ final class BlockingCallbackOperation implements Operation {
   public void perform(Run run) {
     AppProcess process = run.any(run.deployment.users()).process();
     boolean wasAnswered =
-        process.ask(
-            () ->
-                propose(run, process)
-                    .thenApply(
-                        first -> {
-                          CompletableFuture<Outcome> second = propose(run, process);
-                          run.world.work(TIMEOUT.multipliedBy(2));
-                          return second.isDone();
-                        }));
+        process.ask(() ->
+            propose(run, process)
+                .thenApply(first -> {
+                  CompletableFuture<Outcome> second = propose(run, process);
+                  run.world.work(TIMEOUT.multipliedBy(2));
+                  return second.isDone();
+                }));
     run.require(
         wasAnswered,
         Invariant.CALLBACKS_DO_NOT_STALL,

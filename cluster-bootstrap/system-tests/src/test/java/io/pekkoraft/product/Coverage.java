@@ -42,12 +42,11 @@ final class Coverage {
    */
   static List<String> exercised(Mix mix, Map<String, Integer> counts) {
     return mix.features().stream()
-        .filter(
-            feature ->
-                Rules.withNeeds(feature)
-                    .filter(EVIDENCE::containsKey)
-                    .map(EVIDENCE::get)
-                    .allMatch(situation -> counts.containsKey(situation.name())))
+        .filter(feature ->
+            Rules.withNeeds(feature)
+                .filter(EVIDENCE::containsKey)
+                .map(EVIDENCE::get)
+                .allMatch(situation -> counts.containsKey(situation.name())))
         .toList();
   }
 

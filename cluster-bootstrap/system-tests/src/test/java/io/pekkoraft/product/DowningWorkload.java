@@ -92,14 +92,13 @@ final class DowningWorkload implements Workload {
 
   private ActorRef<Long> startEntity(AppProcess process, ClusterNode id) {
     return process.system.systemActorOf(
-        Behaviors.<Long>receiveMessage(
-            sent -> {
-              haveRun.add(id);
-              run.require(
-                  !expelled.contains(id), Invariant.EXPELLED_NEVER_RUNS, () -> id + " still runs");
-              process.served(KIND.name(), sent);
-              return Behaviors.same();
-            }),
+        Behaviors.<Long>receiveMessage(sent -> {
+          haveRun.add(id);
+          run.require(
+              !expelled.contains(id), Invariant.EXPELLED_NEVER_RUNS, () -> id + " still runs");
+          process.served(KIND.name(), sent);
+          return Behaviors.same();
+        }),
         "entity-" + id.uid(),
         MailboxSelector.fromConfig("pekko-raft.downing.mailbox"));
   }

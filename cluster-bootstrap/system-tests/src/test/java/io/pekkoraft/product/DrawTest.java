@@ -50,11 +50,10 @@ class DrawTest {
             "THREE_MEMBERS,VOTER,entities", "entities needs JOURNAL",
             "TWO_AND_A_WITNESS,VOTER,JOURNAL,placement", "a witness cannot use placement",
             "THREE_MEMBERS,VOTER,LEARNER", "exactly one of")
-        .forEach(
-            (names, reason) ->
-                assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Mix.parse(1, names))
-                    .withMessageContaining(reason));
+        .forEach((names, reason) ->
+            assertThatIllegalArgumentException()
+                .isThrownBy(() -> Mix.parse(1, names))
+                .withMessageContaining(reason));
   }
 
   @Test

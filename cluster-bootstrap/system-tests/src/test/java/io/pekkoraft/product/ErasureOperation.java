@@ -44,10 +44,8 @@ final class ErasureOperation implements Operation {
       run.checksAtRest.add(() -> requireNoSecret(run));
     }
     run.checksAtRest.add(() -> requireItems(run, ERASED, List.of(), Invariant.ERASED_STAYS_ERASED));
-    run.checksAtRest.add(
-        () ->
-            requireItems(
-                run, KEPT, List.of("one", "two", "one", "one"), Invariant.CONFIRMED_IS_KEPT));
+    run.checksAtRest.add(() ->
+        requireItems(run, KEPT, List.of("one", "two", "one", "one"), Invariant.CONFIRMED_IS_KEPT));
     takeSnapshot(run, partition);
     if (run.chance(0.3)) {
       new LostDiskOperation().perform(run);

@@ -37,12 +37,11 @@ final class ExtremeValuesOperation implements Operation {
     AppProcess member = run.any(run.deployment.full()).process();
     for (Group group : run.mix.groups) {
       String failure =
-          member.ask(
-              () ->
-                  member
-                      .member(group)
-                      .snapshot(TIMEOUT)
-                      .handle((index, failed) -> Objects.toString(failed, "")));
+          member.ask(() ->
+              member
+                  .member(group)
+                  .snapshot(TIMEOUT)
+                  .handle((index, failed) -> Objects.toString(failed, "")));
       run.require(
           failure.isEmpty(),
           Invariant.EXTREMES_ARE_SAFE,

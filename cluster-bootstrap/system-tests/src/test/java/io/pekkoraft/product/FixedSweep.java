@@ -55,13 +55,12 @@ final class FixedSweep {
       }
     }
     new TreeMap<>(situations)
-        .forEach(
-            (situation, need) ->
-                reach(
-                    sweep,
-                    situation.name(),
-                    List.of(need),
-                    () -> sweep.counts().containsKey(situation.name())));
+        .forEach((situation, need) ->
+            reach(
+                sweep,
+                situation.name(),
+                List.of(need),
+                () -> sweep.counts().containsKey(situation.name())));
   }
 
   private void reach(Sweep sweep, String goal, List<String> needs, BooleanSupplier isReached) {

@@ -54,12 +54,11 @@ final class HangingReadsOperation implements Operation {
   }
 
   private static boolean failsToRecover(AppProcess process) {
-    return process.ask(
-        () ->
-            JournalGroup.of(process.system)
-                .clients()
-                .of(ID)
-                .loadSnapshot(ID, SnapshotCriteria.ALL)
-                .handle((found, failure) -> failure != null));
+    return process.ask(() ->
+        JournalGroup.of(process.system)
+            .clients()
+            .of(ID)
+            .loadSnapshot(ID, SnapshotCriteria.ALL)
+            .handle((found, failure) -> failure != null));
   }
 }

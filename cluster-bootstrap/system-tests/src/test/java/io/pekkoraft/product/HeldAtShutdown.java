@@ -87,9 +87,7 @@ final class HeldAtShutdown {
     byte[] query = Layout.query(grant.where);
     return run.deployment.select(node -> node.hasState() && node.newestProcess != null).stream()
         .map(node -> Layout.answer(node.process().structuresState.query(query)))
-        .anyMatch(
-            answer ->
-                answer.items().stream()
-                    .noneMatch(item -> item.revision() == grant.holding.token()));
+        .anyMatch(answer ->
+            answer.items().stream().noneMatch(item -> item.revision() == grant.holding.token()));
   }
 }

@@ -205,14 +205,13 @@ final class JournalHistory {
     }
     Written restored = next;
     if (restored.past.era == era - 1) {
-      restored.past.stored.forEach(
-          (other, cause) ->
-              run.require(
-                  !isRecovered(other) || stored(other).includes(cause),
-                  Invariant.SETS_HAVE_CAUSES,
-                  () ->
-                      "the backup set has %s of %s, but not %s of %s"
-                          .formatted(restored, id, cause, other)));
+      restored.past.stored.forEach((other, cause) ->
+          run.require(
+              !isRecovered(other) || stored(other).includes(cause),
+              Invariant.SETS_HAVE_CAUSES,
+              () ->
+                  "the backup set has %s of %s, but not %s of %s"
+                      .formatted(restored, id, cause, other)));
     }
   }
 

@@ -115,12 +115,11 @@ final class JournalOperator {
     }
     SerializedValue first = all.get(0).payload();
     JournalClient client = JournalGroup.of(process.system).clients().of(id);
-    process.ask(
-        () ->
-            client
-                .open(id)
-                .thenCompose(highest -> client.write(id, 0, all))
-                .thenCompose(done -> client.saveSnapshot(id, new EntitySnapshot(1, 1, first, null)))
-                .thenCompose(done -> client.upsertState(id, 1, first, "")));
+    process.ask(() ->
+        client
+            .open(id)
+            .thenCompose(highest -> client.write(id, 0, all))
+            .thenCompose(done -> client.saveSnapshot(id, new EntitySnapshot(1, 1, first, null)))
+            .thenCompose(done -> client.upsertState(id, 1, first, "")));
   }
 }

@@ -58,11 +58,10 @@ final class MemberDeletionOperation implements Operation {
     AppProcess process = asked.process();
     Configuration present = process.status(Group.LEDGER).configuration().settled();
     CompletableFuture<MembershipOutcome> removal =
-        process.begin(
-            () ->
-                process
-                    .member(Group.LEDGER)
-                    .changeMembers(present, present.without(node.id), GroupControl.TIMEOUT));
+        process.begin(() ->
+            process
+                .member(Group.LEDGER)
+                .changeMembers(present, present.without(node.id), GroupControl.TIMEOUT));
     Node restarted = run.any(run.deployment.members());
     while (!removal.isDone() && !isJoint(restarted)) {
       run.elapse(10);

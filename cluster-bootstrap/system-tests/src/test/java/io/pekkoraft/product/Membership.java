@@ -74,11 +74,10 @@ final class Membership {
     }
     if (run.mix.hasAutopilot()
         && run.deployment.members().stream()
-            .anyMatch(
-                away ->
-                    away.isAway
-                        && status.configuration().member(away.id) != null
-                        && !status.configuration().isVoter(away.id))) {
+            .anyMatch(away ->
+                away.isAway
+                    && status.configuration().member(away.id) != null
+                    && !status.configuration().isVoter(away.id))) {
       run.story.reached(Situation.STANDBY_PROMOTED);
     }
   }

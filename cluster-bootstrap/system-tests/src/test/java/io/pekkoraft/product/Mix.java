@@ -84,10 +84,9 @@ final class Mix {
     for (String name : names) {
       Catalog.requireKnown(name);
       Rules.objection(name, names)
-          .ifPresent(
-              reason -> {
-                throw new IllegalArgumentException(reason);
-              });
+          .ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+          });
     }
     founders = oneAmong(Founders.values(), names);
     fourth = oneAmong(Fourth.values(), names);

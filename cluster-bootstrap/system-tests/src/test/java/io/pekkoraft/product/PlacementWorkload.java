@@ -72,10 +72,9 @@ final class PlacementWorkload implements Workload {
     return hosts.size() == 3
         && hosts.equals(placement.replicas().get(partition.id))
         && copies.stream()
-            .allMatch(
-                copy ->
-                    RaftHealth.of(copy).ready()
-                        && copy.configuration().describe().equals(String.join(", ", hosts)));
+            .allMatch(copy ->
+                RaftHealth.of(copy).ready()
+                    && copy.configuration().describe().equals(String.join(", ", hosts)));
   }
 
   private static List<RaftStatus> copies(Run run, Group partition) {
@@ -93,15 +92,14 @@ final class PlacementWorkload implements Workload {
     return run.mix.partitions().stream()
         .filter(partition -> run.mix.hasPlacement())
         .flatMap(partition -> copies(run, partition).stream())
-        .map(
-            copy ->
-                "\n  %s %s: %s, [%s] %s"
-                    .formatted(
-                        copy.group(),
-                        copy.node(),
-                        copy.role(),
-                        copy.configuration().describe(),
-                        copy.reason()))
+        .map(copy ->
+            "\n  %s %s: %s, [%s] %s"
+                .formatted(
+                    copy.group(),
+                    copy.node(),
+                    copy.role(),
+                    copy.configuration().describe(),
+                    copy.reason()))
         .collect(Collectors.joining());
   }
 }

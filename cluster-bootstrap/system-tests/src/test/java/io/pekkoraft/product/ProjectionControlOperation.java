@@ -120,14 +120,13 @@ final class ProjectionControlOperation implements Operation {
       JournalAdmin ofStep = admin.withTimeout(JournalOperator.TIMEOUT.dividedBy(2));
       return ofStep
           .projections()
-          .thenCompose(
-              all ->
-                  all.stream()
-                      .filter(one -> one.name().equals(NAME))
-                      .flatMap(one -> one.failingEvent().stream())
-                      .findFirst()
-                      .map(event -> ofStep.skip(NAME, KEY, event.offset()))
-                      .orElse(CompletableFuture.completedFuture(Done.done())));
+          .thenCompose(all ->
+              all.stream()
+                  .filter(one -> one.name().equals(NAME))
+                  .flatMap(one -> one.failingEvent().stream())
+                  .findFirst()
+                  .map(event -> ofStep.skip(NAME, KEY, event.offset()))
+                  .orElse(CompletableFuture.completedFuture(Done.done())));
     }
 
     private void awaitHandled(long event) {

@@ -84,9 +84,8 @@ final class RemovalOperation implements Operation {
   static List<Node> removable(Run run) {
     boolean hasWitness = run.mix.founders == Mix.Founders.TWO_AND_A_WITNESS;
     return run.deployment.members().stream()
-        .filter(
-            node ->
-                !hasWitness || node.kind != Node.Kind.FULL || run.mix.fourth == Mix.Fourth.VOTER)
+        .filter(node ->
+            !hasWitness || node.kind != Node.Kind.FULL || run.mix.fourth == Mix.Fourth.VOTER)
         .toList();
   }
 
@@ -98,11 +97,10 @@ final class RemovalOperation implements Operation {
     AppProcess process = asked.process();
     Configuration present = process.status(group).configuration().settled();
     MembershipOutcome outcome =
-        process.ask(
-            () ->
-                process
-                    .member(group)
-                    .changeMembers(present, present.without(node.id), Duration.ofMillis(millis)));
+        process.ask(() ->
+            process
+                .member(group)
+                .changeMembers(present, present.without(node.id), Duration.ofMillis(millis)));
     run.story.tell(
         "removal from "
             + group.id

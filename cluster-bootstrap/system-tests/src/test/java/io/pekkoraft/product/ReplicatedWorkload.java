@@ -246,21 +246,20 @@ final class ReplicatedWorkload implements Workload {
     Duration timeout = Duration.ofMillis(run.random.nextInt(1, 6_000));
     CompletionStage<Runnable> next =
         call.apply(process.replicated().withTimeout(timeout))
-            .handle(
-                (chain, thrown) -> {
-                  if (thrown == null) {
-                    return () -> {
-                      run.require(
-                          chain.marks().size() < 2,
-                          Invariant.TRUE_ANSWERS,
-                          () -> kind + " has a reply that has lost its order");
-                      onReply.accept(history.state(chain.hash()));
-                    };
-                  } else if (thrown.getCause() instanceof RaftRequestException failure) {
-                    return () -> onFailure.accept(failure);
-                  }
-                  throw new CompletionException(thrown);
-                });
+            .handle((chain, thrown) -> {
+              if (thrown == null) {
+                return () -> {
+                  run.require(
+                      chain.marks().size() < 2,
+                      Invariant.TRUE_ANSWERS,
+                      () -> kind + " has a reply that has lost its order");
+                  onReply.accept(history.state(chain.hash()));
+                };
+              } else if (thrown.getCause() instanceof RaftRequestException failure) {
+                return () -> onFailure.accept(failure);
+              }
+              throw new CompletionException(thrown);
+            });
     process.request(kind, timeout, next, Runnable::run);
   }
 }

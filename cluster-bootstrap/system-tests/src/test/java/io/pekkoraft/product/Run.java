@@ -93,12 +93,11 @@ final class Run {
     service = new Service(this);
     world
         .network()
-        .onSend(
-            flight -> {
-              if (flight.is(FlushNotice.class)) {
-                story.reached(Situation.FLUSH_ANNOUNCED);
-              }
-            });
+        .onSend(flight -> {
+          if (flight.is(FlushNotice.class)) {
+            story.reached(Situation.FLUSH_ANNOUNCED);
+          }
+        });
   }
 
   static Result of(Mix mix) {

@@ -74,12 +74,9 @@ final class SingletonInstance {
    */
   static Behavior<String> create(
       Run run, AppProcess process, BooleanSupplier hasLease, IntConsumer onRequest) {
-    return Behaviors.<Object>setup(
-            context ->
-                Behaviors.withTimers(
-                    timers ->
-                        new SingletonInstance(run, process, hasLease, context, timers)
-                            .start(onRequest)))
+    return Behaviors.<Object>setup(context ->
+            Behaviors.withTimers(timers ->
+                new SingletonInstance(run, process, hasLease, context, timers).start(onRequest)))
         .narrow();
   }
 
@@ -110,15 +107,14 @@ final class SingletonInstance {
   /** Each message counts the preceding steps without a lease. */
   private Behavior<Integer> child(TimerScheduler<Integer> steps) {
     steps.startSingleTimer(0, TIMEOUT);
-    return Behaviors.receiveMessage(
-        withoutLease -> {
-          run.require(
-              withoutLease <= MAX_STEPS_WITHOUT_LEASE,
-              Invariant.WORK_ENDS_WITH_LEASE,
-              () -> "the child of the singleton at " + process.node + " works without a lease");
-          steps.startSingleTimer(hasLease.getAsBoolean() ? 0 : withoutLease + 1, TIMEOUT);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(withoutLease -> {
+      run.require(
+          withoutLease <= MAX_STEPS_WITHOUT_LEASE,
+          Invariant.WORK_ENDS_WITH_LEASE,
+          () -> "the child of the singleton at " + process.node + " works without a lease");
+      steps.startSingleTimer(hasLease.getAsBoolean() ? 0 : withoutLease + 1, TIMEOUT);
+      return Behaviors.same();
+    });
   }
 
   private void requireShortPause(boolean isPaused) {

@@ -48,21 +48,19 @@ class FailedSingletonTest {
 
   private Behavior<String> instance(String ending) {
     Behavior<String> plain =
-        Behaviors.setup(
-            context -> {
-              boolean isFirst = host.isEmpty();
-              host = name(context.getSystem());
-              if (isFirst && ending.equals("throws in its setup")) {
-                throw new IllegalStateException("no database");
-              }
-              return Behaviors.receiveMessage(
-                  message -> {
-                    if (ending.equals("stops itself")) {
-                      return Behaviors.stopped();
-                    }
-                    throw new IllegalStateException("no invoice");
-                  });
-            });
+        Behaviors.setup(context -> {
+          boolean isFirst = host.isEmpty();
+          host = name(context.getSystem());
+          if (isFirst && ending.equals("throws in its setup")) {
+            throw new IllegalStateException("no database");
+          }
+          return Behaviors.receiveMessage(message -> {
+            if (ending.equals("stops itself")) {
+              return Behaviors.stopped();
+            }
+            throw new IllegalStateException("no invoice");
+          });
+        });
     return switch (ending) {
       case "is restarted" -> Behaviors.supervise(plain).onFailure(SupervisorStrategy.restart());
       case "is given up" -> Behaviors.supervise(plain).onFailure(SupervisorStrategy.stop());
@@ -158,22 +156,20 @@ class FailedSingletonTest {
   @Test
   void a_singleton_that_no_process_may_host_is_reported() {
     try (ApplicationCluster cluster =
-        ApplicationTestKit.of(
-                system ->
-                    RaftSingleton.get(system)
-                        .init(
-                            RaftSingletonActor.of(Behaviors.empty(), "billing")
-                                .withSettings(
-                                    RaftSingletonSettings.create(system).withRole("backend"))))
+        ApplicationTestKit.of(system ->
+                RaftSingleton.get(system)
+                    .init(
+                        RaftSingletonActor.of(Behaviors.empty(), "billing")
+                            .withSettings(
+                                RaftSingletonSettings.create(system).withRole("backend"))))
             .start()) {
       cluster.elapse(SETTLE);
       assertThat(survey(cluster, "a").problems()).isEmpty();
       cluster.elapse(Duration.ofSeconds(11));
       assertThat(survey(cluster, "a").problems())
           .isNotEmpty()
-          .allMatch(
-              problem ->
-                  problem.toString().contains("no process works as the singleton 'billing'"));
+          .allMatch(problem ->
+              problem.toString().contains("no process works as the singleton 'billing'"));
     }
   }
 }

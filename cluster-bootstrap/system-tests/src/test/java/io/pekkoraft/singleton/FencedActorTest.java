@@ -120,11 +120,10 @@ class FencedActorTest {
   }
 
   private Behavior<String> recordingItsToken() {
-    return Fenced.withToken(
-        token -> {
-          tokens.add(token.value());
-          return Behaviors.ignore();
-        });
+    return Fenced.withToken(token -> {
+      tokens.add(token.value());
+      return Behaviors.ignore();
+    });
   }
 
   /**
@@ -132,16 +131,15 @@ class FencedActorTest {
    * the failure of a transaction.
    */
   private static Behavior<String> seller(DataSource source, List<String> failed) {
-    return Behaviors.receiveMessage(
-        item -> {
-          try (Connection connection = source.getConnection();
-              Statement statement = connection.createStatement()) {
-            statement.executeUpdate("INSERT INTO sale (item) VALUES ('" + item + "')");
-          } catch (SQLException refused) {
-            failed.add(item);
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(item -> {
+      try (Connection connection = source.getConnection();
+          Statement statement = connection.createStatement()) {
+        statement.executeUpdate("INSERT INTO sale (item) VALUES ('" + item + "')");
+      } catch (SQLException refused) {
+        failed.add(item);
+      }
+      return Behaviors.same();
+    });
   }
 
   @ParameterizedTest

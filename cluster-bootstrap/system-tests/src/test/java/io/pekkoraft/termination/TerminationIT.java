@@ -183,16 +183,14 @@ class TerminationIT {
       for (boolean hasCut = true; hasCut; accesses++) {
         ActorSystem<Void> system = processes.start("a", settings);
         AtomicInteger left = new AtomicInteger(accesses);
-        WatchedStorage.BEFORE_CALL.set(
-            () -> {
-              if (left.getAndDecrement() == 0) {
-                system.terminate();
-                // The termination may have to wait for a lock that this thread holds.
-                Waiting.within(
-                    Duration.ofMillis(200),
-                    system.getWhenTerminated().toCompletableFuture()::isDone);
-              }
-            });
+        WatchedStorage.BEFORE_CALL.set(() -> {
+          if (left.getAndDecrement() == 0) {
+            system.terminate();
+            // The termination may have to wait for a lock that this thread holds.
+            Waiting.within(
+                Duration.ofMillis(200), system.getWhenTerminated().toCompletableFuture()::isDone);
+          }
+        });
         Throwable failure = catchThrowable(() -> PekkoRaft.get(system).start(SUM));
         WatchedStorage.BEFORE_CALL.remove();
         hasCut = left.get() < 0;

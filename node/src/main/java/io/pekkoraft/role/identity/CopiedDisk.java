@@ -243,12 +243,11 @@ public final class CopiedDisk {
     Stream<String> others =
         askedNanos.keySet().stream()
             .filter(this::isOtherCopy)
-            .map(
-                peer ->
-                    "the data directory of "
-                        + peer
-                        + " is a copy, so it votes only when all other voters answer: see its"
-                        + " status");
+            .map(peer ->
+                "the data directory of "
+                    + peer
+                    + " is a copy, so it votes only when all other voters answer: see its"
+                    + " status");
     return Stream.concat(Stream.of(ownReason()), others)
         .filter(text -> !text.isEmpty())
         .collect(Collectors.joining("; "));

@@ -311,14 +311,12 @@ public final class DuplicateProcesses {
    */
   public void decide() {
     long now = node.monotonicNanos();
-    byPeer.forEach(
-        (peer, known) -> {
-          if (known.isDoubted() && known.ending() == Header.UNKNOWN_LIFE) {
-            known.end(
-                known.laterOfTwo(now, ALIVE_TIMEOUTS * electionTimeoutNanos, MAX_DELAY_NANOS));
-            tell(peer, known);
-          }
-        });
+    byPeer.forEach((peer, known) -> {
+      if (known.isDoubted() && known.ending() == Header.UNKNOWN_LIFE) {
+        known.end(known.laterOfTwo(now, ALIVE_TIMEOUTS * electionTimeoutNanos, MAX_DELAY_NANOS));
+        tell(peer, known);
+      }
+    });
   }
 
   // --- reports about this member's own id

@@ -192,13 +192,12 @@ final class KnownBootIds {
       List<Long> own, Predicate<Set<NodeId>> areEnough, long nowNanos, long freshNanos) {
     Set<Long> heard = new HashSet<>(own);
     Set<NodeId> agreeing = new HashSet<>();
-    reports.forEach(
-        (reporter, report) -> {
-          if (nowNanos - report.atNanos() < freshNanos) {
-            heard.addAll(report.bootIds());
-            agreeing.add(reporter);
-          }
-        });
+    reports.forEach((reporter, report) -> {
+      if (nowNanos - report.atNanos() < freshNanos) {
+        heard.addAll(report.bootIds());
+        agreeing.add(reporter);
+      }
+    });
     return heard.size() <= 1 && areEnough.test(agreeing);
   }
 

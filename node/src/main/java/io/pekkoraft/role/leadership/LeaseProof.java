@@ -60,12 +60,11 @@ final class LeaseProof {
     long own = proven(node.monotonicNanos(), stickiness.promisedNanos());
     return node.state()
         .configuration()
-        .reachedByMajority(
-            voter -> {
-              if (voter.equals(node.self())) {
-                return own;
-              }
-              return peers.doubts(voter) ? neverNanos : provenNanos.getOrDefault(voter, neverNanos);
-            });
+        .reachedByMajority(voter -> {
+          if (voter.equals(node.self())) {
+            return own;
+          }
+          return peers.doubts(voter) ? neverNanos : provenNanos.getOrDefault(voter, neverNanos);
+        });
   }
 }

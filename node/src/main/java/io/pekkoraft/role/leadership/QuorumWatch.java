@@ -98,11 +98,10 @@ public final class QuorumWatch {
   private boolean isMajorityExcused() {
     return node.state()
         .configuration()
-        .isMajority(
-            voter ->
-                voter.equals(node.self())
-                    || ProcessWatch.excuses(
-                        node, voter, ranNanos - heardNanos.getOrDefault(voter, 0L)));
+        .isMajority(voter ->
+            voter.equals(node.self())
+                || ProcessWatch.excuses(
+                    node, voter, ranNanos - heardNanos.getOrDefault(voter, 0L)));
   }
 
   /** Explains why this leader refuses requests. */

@@ -87,13 +87,12 @@ public final class VersionUpgrade {
         && node.state().configuration().members().stream()
             .map(Member::id)
             .filter(id -> !id.equals(node.self()))
-            .allMatch(
-                id ->
-                    expectsSilent
-                        ? !node.isKnownToLack(id, feature)
-                        : node.isUnderstoodBy(id, feature)
-                            && liveness.answers(id)
-                            && replication.version(id) != 0);
+            .allMatch(id ->
+                expectsSilent
+                    ? !node.isKnownToLack(id, feature)
+                    : node.isUnderstoodBy(id, feature)
+                        && liveness.answers(id)
+                        && replication.version(id) != 0);
   }
 
   private boolean noneLacks(int version) {

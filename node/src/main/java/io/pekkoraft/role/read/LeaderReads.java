@@ -155,9 +155,8 @@ public final class LeaderReads {
 
   @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean has(ClientRequest read) {
-    return rounds.hasAny(
-        requester ->
-            requester instanceof LocalClient own && RaftRequest.original(own.read()) == read);
+    return rounds.hasAny(requester ->
+        requester instanceof LocalClient own && RaftRequest.original(own.read()) == read);
   }
 
   public void forgetDone() {

@@ -161,11 +161,10 @@ public final class Replication {
     long now = node.monotonicNanos();
     return node.state()
         .configuration()
-        .reachedByMajority(
-            voter ->
-                voter.equals(node.self()) || peers.knowsStartOf(voter)
-                    ? ackedNanos(voter, now)
-                    : neverNanos);
+        .reachedByMajority(voter ->
+            voter.equals(node.self()) || peers.knowsStartOf(voter)
+                ? ackedNanos(voter, now)
+                : neverNanos);
   }
 
   public FlushNotices flushNotices() {

@@ -69,15 +69,13 @@ public final class ForwardReplies {
     for (Waiting one : leaving) {
       byRoute.computeIfAbsent(one.route(), first -> new ArrayList<>()).add(one.answered());
     }
-    byRoute.forEach(
-        (route, all) ->
-            Bundles.send(
-                all,
-                Answered::carriedBytes,
-                maxBytes,
-                some ->
-                    ports.transmit(
-                        new Envelope(route.back(), new ForwardReply(route.term(), some)))));
+    byRoute.forEach((route, all) ->
+        Bundles.send(
+            all,
+            Answered::carriedBytes,
+            maxBytes,
+            some ->
+                ports.transmit(new Envelope(route.back(), new ForwardReply(route.term(), some)))));
   }
 
   private synchronized List<Waiting> take() {

@@ -207,12 +207,11 @@ public final class Forwards {
       return List.of();
     }
     List<Forwarded> lost = new ArrayList<>();
-    newest.waiting.forEach(
-        (id, forward) -> {
-          if (forward.seemsLost(nowNanos)) {
-            lost.add(forwarded(id, forward.client));
-          }
-        });
+    newest.waiting.forEach((id, forward) -> {
+      if (forward.seemsLost(nowNanos)) {
+        lost.add(forwarded(id, forward.client));
+      }
+    });
     return lost;
   }
 
@@ -417,9 +416,8 @@ public final class Forwards {
   }
 
   void failAll(Outcome outcome) {
-    terms.forEach(
-        forwarded ->
-            forwarded.waiting.values().forEach(forward -> forward.client.complete(outcome)));
+    terms.forEach(forwarded ->
+        forwarded.waiting.values().forEach(forward -> forward.client.complete(outcome)));
     terms.clear();
   }
 }

@@ -228,22 +228,21 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   private void answerWanted() {
-    unanswered.removeIf(
-        one -> {
-          if (one.asked().withState() && !mayGiveState()) {
-            one.asked().refused().accept(applying.results().trouble());
-            return true;
-          }
-          SnapshotDescriptor newest = answer(one);
-          SnapshotDescriptor begun = newest == null ? export.writing() : newest;
-          if (begun != null && begun.index() >= one.index()) {
-            one.begun().accept(begun.index());
-          }
-          if (newest != null) {
-            one.asked().taken().accept(newest);
-          }
-          return newest != null;
-        });
+    unanswered.removeIf(one -> {
+      if (one.asked().withState() && !mayGiveState()) {
+        one.asked().refused().accept(applying.results().trouble());
+        return true;
+      }
+      SnapshotDescriptor newest = answer(one);
+      SnapshotDescriptor begun = newest == null ? export.writing() : newest;
+      if (begun != null && begun.index() >= one.index()) {
+        one.begun().accept(begun.index());
+      }
+      if (newest != null) {
+        one.asked().taken().accept(newest);
+      }
+      return newest != null;
+    });
   }
 
   private @Nullable SnapshotDescriptor answer(Wanted wanted) {

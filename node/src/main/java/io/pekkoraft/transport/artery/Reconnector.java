@@ -82,11 +82,10 @@ public final class Reconnector {
   }
 
   private Behavior<Object> behavior() {
-    return Behaviors.withTimers(
-        timers -> {
-          timers.startTimerWithFixedDelay(Tick.TICK, INTERVAL);
-          return Behaviors.receiveMessage(this::onMessage);
-        });
+    return Behaviors.withTimers(timers -> {
+      timers.startTimerWithFixedDelay(Tick.TICK, INTERVAL);
+      return Behaviors.receiveMessage(this::onMessage);
+    });
   }
 
   /**
@@ -111,12 +110,11 @@ public final class Reconnector {
         take(peers.computeIfAbsent(peer, added -> new PeerSilence()).tick(), peer);
       }
     } else if (message instanceof ActorIdentity answer) {
-      peers.forEach(
-          (peer, silence) -> {
-            if (answer.correlationId().equals(peer.uid())) {
-              silence.answered();
-            }
-          });
+      peers.forEach((peer, silence) -> {
+        if (answer.correlationId().equals(peer.uid())) {
+          silence.answered();
+        }
+      });
     } else if (message instanceof PortTried tried) {
       PeerSilence silence = peers.get(tried.peer());
       if (silence != null) {

@@ -49,11 +49,10 @@ public final class ShutdownLimit {
       Duration limit = system.settings().config().getDuration(FLUSH_TIMEOUT).plus(CLOSE_TIMEOUT);
       ActorRef<Object> hook =
           system.systemActorOf(
-              Behaviors.setup(
-                  context -> {
-                    context.watchWith(terminator, Event.ENDED);
-                    return waiting(artery, terminator, limit);
-                  }),
+              Behaviors.setup(context -> {
+                context.watchWith(terminator, Event.ENDED);
+                return waiting(artery, terminator, limit);
+              }),
               "pekko-raft.shutdown-limit",
               DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher"));
       classic
@@ -65,22 +64,20 @@ public final class ShutdownLimit {
   /** The guardian sends the first message when the termination reaches the hooks. */
   private static Behavior<Object> waiting(
       ArteryTransport artery, ActorRef<Object> terminator, Duration limit) {
-    return Behaviors.withTimers(
-        timers ->
-            Behaviors.receiveMessage(
-                message -> {
-                  if (message == Event.ENDED) {
-                    return Behaviors.stopped();
-                  } else if (message == Event.OVERDUE) {
-                    LOG.info("Pekko's remoting has not closed in time, so it is stopped");
-                    terminator.tell(PoisonPill.getInstance());
-                  } else if (artery.isShutdown()) {
-                    timers.startSingleTimer(Event.OVERDUE, limit);
-                  } else {
-                    // Artery begins only after the actors that other nodes deployed have stopped.
-                    timers.startSingleTimer(Event.POLL, POLL_INTERVAL);
-                  }
-                  return Behaviors.same();
-                }));
+    return Behaviors.withTimers(timers ->
+        Behaviors.receiveMessage(message -> {
+          if (message == Event.ENDED) {
+            return Behaviors.stopped();
+          } else if (message == Event.OVERDUE) {
+            LOG.info("Pekko's remoting has not closed in time, so it is stopped");
+            terminator.tell(PoisonPill.getInstance());
+          } else if (artery.isShutdown()) {
+            timers.startSingleTimer(Event.OVERDUE, limit);
+          } else {
+            // Artery begins only after the actors that other nodes deployed have stopped.
+            timers.startSingleTimer(Event.POLL, POLL_INTERVAL);
+          }
+          return Behaviors.same();
+        }));
   }
 }

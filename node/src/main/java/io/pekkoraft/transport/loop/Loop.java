@@ -24,6 +24,7 @@ public final class Loop {
   @SuppressWarnings("deprecation") // its successor would shut out an application with Netty 4.1
   private final EventLoopGroup group =
       new NioEventLoopGroup(1, new DefaultThreadFactory("pekko-raft-loop", true));
+
   private final ScheduledExecutorService watching =
       Executors.newSingleThreadScheduledExecutor(
           new DefaultThreadFactory("pekko-raft-watchdog", true));

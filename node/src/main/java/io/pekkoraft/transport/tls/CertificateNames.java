@@ -58,11 +58,10 @@ record CertificateNames(Set<String> hosts) {
     byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
     String wanted = host.toLowerCase(Locale.ROOT);
     return hosts.stream()
-        .anyMatch(
-            name ->
-                address == null
-                    ? name.equals(wanted) || isWildcardOf(name, wanted)
-                    : Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
+        .anyMatch(name ->
+            address == null
+                ? name.equals(wanted) || isWildcardOf(name, wanted)
+                : Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
   }
 
   /** A wildcard stands for exactly one label, the leftmost one (RFC 6125, 6.4.3). */

@@ -424,11 +424,10 @@ class ForwardsTest {
     forward(leader, B, 17);
     forward(leader, C, 17);
     Map<NodeId, List<Placed>> told = Map.of(B, new ArrayList<>(), C, new ArrayList<>());
-    told.forEach(
-        (follower, placed) ->
-            leader
-                .sentTo(follower, AppendEntries.class)
-                .forEach(append -> placed.addAll(append.placed())));
+    told.forEach((follower, placed) ->
+        leader
+            .sentTo(follower, AppendEntries.class)
+            .forEach(append -> placed.addAll(append.placed())));
 
     assertThat(told)
         .isEqualTo(Map.of(B, List.of(new Placed(3, 17)), C, List.of(new Placed(4, 17))));

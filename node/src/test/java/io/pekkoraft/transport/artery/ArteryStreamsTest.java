@@ -82,11 +82,10 @@ class ArteryStreamsTest {
     ActorRef<String> watched = peer.spawn(Behaviors.receiveMessage(any -> Behaviors.stopped()));
     TestProbe<String> watcher = own.createTestProbe();
     own.spawn(
-        Behaviors.<String>setup(
-            context -> {
-              context.watchWith(remote(watched), "terminated");
-              return Behaviors.monitor(String.class, watcher.ref(), Behaviors.ignore());
-            }));
+        Behaviors.<String>setup(context -> {
+          context.watchWith(remote(watched), "terminated");
+          return Behaviors.monitor(String.class, watcher.ref(), Behaviors.ignore());
+        }));
 
     for (int round = 0; round < 4; round++) {
       awaitDelivery();
@@ -116,18 +115,16 @@ class ArteryStreamsTest {
     ActorRef<String> receiver =
         remote(
             peer.spawn(
-                Behaviors.receiveMessage(
-                    message -> {
-                      received.add(message);
-                      return Behaviors.same();
-                    })));
+                Behaviors.receiveMessage(message -> {
+                  received.add(message);
+                  return Behaviors.same();
+                })));
     Waiting.await("a message arrives, and both streams are connected")
-        .until(
-            () -> {
-              receiver.tell("hello");
-              return !received.isEmpty()
-                  && connections.stream().filter(open -> !open.isClosed()).count() >= 2;
-            });
+        .until(() -> {
+          receiver.tell("hello");
+          return !received.isEmpty()
+              && connections.stream().filter(open -> !open.isClosed()).count() >= 2;
+        });
   }
 
   private ActorRef<String> remote(ActorRef<String> atPeer) {

@@ -135,10 +135,9 @@ public final class InodeMark {
   private static boolean hasReplacedSegment(Path directory) throws IOException {
     Map<String, String> present = presentSegments(directory);
     return segments(directory.resolve(NAME)).entrySet().stream()
-        .anyMatch(
-            marked ->
-                present.containsKey(marked.getKey())
-                    && !marked.getValue().contains(present.get(marked.getKey())));
+        .anyMatch(marked ->
+            present.containsKey(marked.getKey())
+                && !marked.getValue().contains(present.get(marked.getKey())));
   }
 
   /** Returns the names that the present segments would have in the mark, by their own names. */

@@ -188,11 +188,10 @@ public final class FileSnapshotStore extends SnapshotStore {
               "the snapshot of [" + metadata.persistenceId() + "], serialized, exceeds the heap",
               maxObjectBytes));
     }
-    return inBackground(
-        store -> {
-          store.save(stored);
-          return null;
-        });
+    return inBackground(store -> {
+      store.save(stored);
+      return null;
+    });
   }
 
   @Override
@@ -215,11 +214,10 @@ public final class FileSnapshotStore extends SnapshotStore {
 
   private Future<Void> delete(
       String persistenceId, java.util.function.Predicate<StoredName> matching) {
-    return inBackground(
-        store -> {
-          store.delete(StoredName.hash(persistenceId), matching);
-          return null;
-        });
+    return inBackground(store -> {
+      store.delete(StoredName.hash(persistenceId), matching);
+      return null;
+    });
   }
 
   private interface Task<T> {

@@ -120,12 +120,11 @@ final class JournalCommands {
     out.flush();
     contents
         .lost()
-        .forEach(
-            id ->
-                target.printf(
-                    "  earlier damage may have destroyed events of %s. Such a member is"
-                        + " refused (NEEDS_REPAIR), and comes back as a new one%n",
-                    Printable.of(owner(id))));
+        .forEach(id ->
+            target.printf(
+                "  earlier damage may have destroyed events of %s. Such a member is"
+                    + " refused (NEEDS_REPAIR), and comes back as a new one%n",
+                Printable.of(owner(id))));
     TornTail tail = contents.tornTail();
     if (tail != null) {
       target.printf(

@@ -111,13 +111,12 @@ final class StoredMembers {
         read(log);
       }
     }
-    descriptors.forEach(
-        (id, descriptor) -> {
-          if (logs.stream().noneMatch(log -> log.persistenceId().equals(id))) {
-            StoredSnapshot stored = descriptor.stored();
-            logs.add(damagedLog(id, stored.founded(), stored.snapshot(), List.of()));
-          }
-        });
+    descriptors.forEach((id, descriptor) -> {
+      if (logs.stream().noneMatch(log -> log.persistenceId().equals(id))) {
+        StoredSnapshot stored = descriptor.stored();
+        logs.add(damagedLog(id, stored.founded(), stored.snapshot(), List.of()));
+      }
+    });
   }
 
   /** Returns the exit code for the problems that have been printed so far. */

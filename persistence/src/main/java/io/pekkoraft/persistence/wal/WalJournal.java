@@ -198,10 +198,9 @@ public final class WalJournal extends AsyncWriteJournal {
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
     Promise<@Nullable Void> promise = Futures.promise();
     WalStore store = store();
-    store.whenRoom(
-        () ->
-            store.deleteTo(
-                persistenceId, toSequenceNr, failure -> complete(promise, failure, () -> null)));
+    store.whenRoom(() ->
+        store.deleteTo(
+            persistenceId, toSequenceNr, failure -> complete(promise, failure, () -> null)));
     return promise.future();
   }
 

@@ -243,13 +243,12 @@ class DirectoryStorageTest {
       Thread writer = Thread.currentThread();
       AtomicBoolean stop = new AtomicBoolean();
       Thread nuisance =
-          new Thread(
-              () -> {
-                while (!stop.get()) {
-                  writer.interrupt();
-                  Thread.onSpinWait();
-                }
-              });
+          new Thread(() -> {
+            while (!stop.get()) {
+              writer.interrupt();
+              Thread.onSpinWait();
+            }
+          });
       nuisance.start();
       try {
         for (int i = 0; i < 200; i++) {

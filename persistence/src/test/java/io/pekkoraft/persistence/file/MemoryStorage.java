@@ -38,14 +38,13 @@ public final class MemoryStorage implements Storage {
   /** A storage with the given files, all durable. */
   public static MemoryStorage of(Map<String, byte[]> files) {
     MemoryStorage storage = new MemoryStorage();
-    files.forEach(
-        (name, bytes) -> {
-          Content content = new Content();
-          content.bytes = bytes.clone();
-          content.durable = bytes.clone();
-          storage.files.put(name, content);
-          storage.durableNames.put(name, content);
-        });
+    files.forEach((name, bytes) -> {
+      Content content = new Content();
+      content.bytes = bytes.clone();
+      content.durable = bytes.clone();
+      storage.files.put(name, content);
+      storage.durableNames.put(name, content);
+    });
     return storage;
   }
 

@@ -213,13 +213,9 @@ class FileListTest {
     for (int i = 0; i < snapshot.length(); i++) {
       byte[] range = source.readPart(snapshot.name(), 0, PART);
       range[i] ^= 1;
-      assertThatThrownBy(
-              () ->
-                  target.copyFrom(
-                      new ByteArrayInputStream(range),
-                      1,
-                      snapshot.length(),
-                      snapshot.contentHash()))
+      assertThatThrownBy(() ->
+              target.copyFrom(
+                  new ByteArrayInputStream(range), 1, snapshot.length(), snapshot.contentHash()))
           .isInstanceOf(SnapshotDamagedException.class);
     }
   }
@@ -267,18 +263,16 @@ class FileListTest {
 
     CrashImages images =
         CrashImages.of(disk).randomSubsets(8).seed(1).expectations(at -> at >= confirmed ? 1 : 0);
-    images.forEach(
-        image -> {
-          try (SnapshotFiles after = SnapshotFiles.open(TracedStorage.of(image.files()))) {
-            if (image.crashPoint() < confirmed && !image.files().containsKey(snapshot.name())) {
-              after.copyFrom(
-                  new ByteArrayInputStream(range), 1, range.length, snapshot.contentHash());
-            }
-            assertHolds(after, snapshot, files);
-          } catch (IOException e) {
-            throw new AssertionError("crash point " + image.crashPoint(), e);
-          }
-        });
+    images.forEach(image -> {
+      try (SnapshotFiles after = SnapshotFiles.open(TracedStorage.of(image.files()))) {
+        if (image.crashPoint() < confirmed && !image.files().containsKey(snapshot.name())) {
+          after.copyFrom(new ByteArrayInputStream(range), 1, range.length, snapshot.contentHash());
+        }
+        assertHolds(after, snapshot, files);
+      } catch (IOException e) {
+        throw new AssertionError("crash point " + image.crashPoint(), e);
+      }
+    });
     assertThat(images.distinct()).isGreaterThan(10);
   }
 
@@ -349,11 +343,10 @@ class FileListTest {
     transfer(1, snapshot, 2 * LARGE);
     disk.delete(snapshot.name());
     AtomicInteger reads = new AtomicInteger(); // the list is read first, and then the file
-    disk.with(
-        (call, number) ->
-            call == TracedStorage.Call.READ && reads.incrementAndGet() == 2
-                ? TracedStorage.Fate.FAILED
-                : TracedStorage.Fate.DONE);
+    disk.with((call, number) ->
+        call == TracedStorage.Call.READ && reads.incrementAndGet() == 2
+            ? TracedStorage.Fate.FAILED
+            : TracedStorage.Fate.DONE);
 
     assertThat(transfer(1, snapshot, 2 * LARGE)).isEqualTo(snapshot);
     assertHolds(target, snapshot, a);

@@ -97,12 +97,9 @@ class IncomingBackupTest {
         };
     assertThatThrownBy(() -> fetch("one", damaging, table("table", 1, LARGE)))
         .isInstanceOf(SnapshotDamagedException.class);
-    assertThatThrownBy(
-            () ->
-                fetch(
-                    "two",
-                    part -> part.length == 1000 ? new byte[0] : part,
-                    table("table", 1, LARGE)))
+    assertThatThrownBy(() ->
+            fetch(
+                "two", part -> part.length == 1000 ? new byte[0] : part, table("table", 1, LARGE)))
         .hasMessageContaining("cut off");
     assertThat(backups).isEmptyDirectory();
   }

@@ -103,14 +103,13 @@ class SnapshotCrashPointTest {
       List<Throwable> noticed = new ArrayList<>();
       CrashImages.of(storage)
           .expectations(this::knownAt)
-          .forEach(
-              image -> {
-                try {
-                  verify(image);
-                } catch (AssertionError caught) {
-                  noticed.add(caught);
-                }
-              });
+          .forEach(image -> {
+            try {
+              verify(image);
+            } catch (AssertionError caught) {
+              noticed.add(caught);
+            }
+          });
       assertThat(noticed).as("without %s", missing).isNotEmpty();
     }
   }

@@ -137,14 +137,13 @@ class SnapshotFilesCrashPointTest {
           runWorkload((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
       List<Throwable> noticed = new ArrayList<>();
       images(storage)
-          .forEach(
-              image -> {
-                try {
-                  verify(image);
-                } catch (AssertionError caught) {
-                  noticed.add(caught);
-                }
-              });
+          .forEach(image -> {
+            try {
+              verify(image);
+            } catch (AssertionError caught) {
+              noticed.add(caught);
+            }
+          });
       assertThat(noticed).as("without %s", missing).isNotEmpty();
     }
   }

@@ -124,9 +124,8 @@ class StoredSnapshotsTest {
   void a_failed_cleanup_does_not_hide_the_original_failure() throws IOException {
     TracedStorage failing =
         TracedStorage.empty()
-            .with(
-                (call, number) ->
-                    call == Call.WRITE || call == Call.DELETE ? Fate.FAILED : Fate.DONE);
+            .with((call, number) ->
+                call == Call.WRITE || call == Call.DELETE ? Fate.FAILED : Fate.DONE);
     try (StoredSnapshots stored = StoredSnapshots.open(failing)) {
       assertThatThrownBy(() -> stored.save(snapshot("a", 6, "six")))
           .isInstanceOf(SnapshotStorageException.class)

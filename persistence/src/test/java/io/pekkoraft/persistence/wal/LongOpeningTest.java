@@ -45,16 +45,15 @@ class LongOpeningTest {
       SteppedStore.open(used.provider()).store().close();
       AtomicInteger reads = new AtomicInteger();
       return TracedStorage.of(used.content())
-          .with(
-              (call, number) -> {
-                // Block the second read call, which is for a segment of the log. The first call is
-                // for the file named "store".
-                if (call == TracedStorage.Call.READ && reads.incrementAndGet() == 2) {
-                  IS_READ.countDown();
-                  await(RESUME);
-                }
-                return TracedStorage.Fate.DONE;
-              });
+          .with((call, number) -> {
+            // Block the second read call, which is for a segment of the log. The first call is
+            // for the file named "store".
+            if (call == TracedStorage.Call.READ && reads.incrementAndGet() == 2) {
+              IS_READ.countDown();
+              await(RESUME);
+            }
+            return TracedStorage.Fate.DONE;
+          });
     }
   }
 
@@ -135,10 +134,9 @@ class LongOpeningTest {
       }
       assertThat(reports)
           .hasSize(360)
-          .allMatch(
-              report ->
-                  report.startsWith("Write-ahead log [/slow] is still being opened, after ")
-                      && report.contains("file 1 of 1 is being verified"));
+          .allMatch(report ->
+              report.startsWith("Write-ahead log [/slow] is still being opened, after ")
+                  && report.contains("file 1 of 1 is being verified"));
       SlowProvider.RESUME.countDown();
       probe.expectMsgEquals("recovered");
     } finally {

@@ -250,14 +250,13 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
               simulation
                   .operations()
                   .transfer(node, null, timeout)
-                  .then(
-                      ended ->
-                          simulation.schedule(
-                              0,
-                              () -> {
-                                node.crash();
-                                done.complete(Done.getInstance());
-                              })));
+                  .then(ended ->
+                      simulation.schedule(
+                          0,
+                          () -> {
+                            node.crash();
+                            done.complete(Done.getInstance());
+                          })));
     }
     return stopped;
   }

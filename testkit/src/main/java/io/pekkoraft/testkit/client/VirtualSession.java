@@ -49,18 +49,17 @@ final class VirtualSession implements RaftSession {
     var unused =
         session
             .propose(CommandNumbers.numbered(operation, command), timeout)
-            .thenAccept(
-                outcome -> {
-                  // The check runs in a separate event, because this CompletionStage would swallow
-                  // an InvariantViolation.
-                  simulation.schedule(
-                      0,
-                      () -> {
-                        check(operation, outcome);
-                        answered.accept(outcome);
-                        answer.complete(outcome);
-                      });
-                });
+            .thenAccept(outcome -> {
+              // The check runs in a separate event, because this CompletionStage would swallow
+              // an InvariantViolation.
+              simulation.schedule(
+                  0,
+                  () -> {
+                    check(operation, outcome);
+                    answered.accept(outcome);
+                    answer.complete(outcome);
+                  });
+            });
   }
 
   private void check(long operation, Outcome outcome) {

@@ -125,11 +125,10 @@ final class JacksonTrees {
   private static boolean agree(JsonNode one, JsonNode other, TypeShape whole, boolean inOrder) {
     if (one.isObject() && other.isObject()) {
       return names(one).stream()
-          .allMatch(
-              name ->
-                  other.has(name)
-                      ? agree(one.get(name), other.get(name), whole, inOrder)
-                      : isDefault(one.get(name)) || !whole.hasField(name));
+          .allMatch(name ->
+              other.has(name)
+                  ? agree(one.get(name), other.get(name), whole, inOrder)
+                  : isDefault(one.get(name)) || !whole.hasField(name));
     }
     if (one.isArray() && other.isArray()) {
       // Sorted arrays may be sets, in which an added field can move an element.

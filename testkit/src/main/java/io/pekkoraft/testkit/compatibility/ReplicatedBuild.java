@@ -119,13 +119,9 @@ final class ReplicatedBuild implements CheckedBuild {
     return classes
         .distinct()
         .sorted(Comparator.comparing(Class::getName))
-        .map(
-            type ->
-                new StoredType(
-                    role,
-                    type.getName(),
-                    role == Role.COMMAND ? since(type) : 1,
-                    values.shape(type)))
+        .map(type ->
+            new StoredType(
+                role, type.getName(), role == Role.COMMAND ? since(type) : 1, values.shape(type)))
         .toList();
   }
 

@@ -67,18 +67,17 @@ final class ShapeComparison {
       }
     }
     now.parts()
-        .forEach(
-            (part, shape) -> {
-              String inContainer = part.equals(TypeShape.KEY) ? name + "." + part : name;
-              String inner =
-                  now.isObject() || now.isChoice() ? now.className() + "." + part : inContainer;
-              TypeShape recorded = before.parts().get(part);
-              if (recorded != null) {
-                compare(recorded, shape, inner);
-              } else if (type.since() < nextVersion) { // otherwise old members never read it
-                added(before, shape, new Addition(now.className(), part, !now.isChoice()));
-              }
-            });
+        .forEach((part, shape) -> {
+          String inContainer = part.equals(TypeShape.KEY) ? name + "." + part : name;
+          String inner =
+              now.isObject() || now.isChoice() ? now.className() + "." + part : inContainer;
+          TypeShape recorded = before.parts().get(part);
+          if (recorded != null) {
+            compare(recorded, shape, inner);
+          } else if (type.since() < nextVersion) { // otherwise old members never read it
+            added(before, shape, new Addition(now.className(), part, !now.isChoice()));
+          }
+        });
   }
 
   private void added(TypeShape before, TypeShape shape, Addition addition) {

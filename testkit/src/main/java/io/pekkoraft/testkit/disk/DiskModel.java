@@ -97,11 +97,10 @@ public final class DiskModel {
 
     Map<String, byte[]> files() {
       Map<String, byte[]> files = new LinkedHashMap<>();
-      names.forEach(
-          (name, file) -> {
-            byte[] own = contents.get(file);
-            files.put(name, own == null ? file.durable.clone() : own);
-          });
+      names.forEach((name, file) -> {
+        byte[] own = contents.get(file);
+        files.put(name, own == null ? file.durable.clone() : own);
+      });
       return files;
     }
   }
@@ -113,12 +112,11 @@ public final class DiskModel {
   public static DiskModel of(Map<String, byte[]> files) {
     DiskModel disk = new DiskModel();
     new TreeMap<>(files)
-        .forEach(
-            (name, bytes) -> {
-              File file = new File(bytes.clone());
-              disk.files.put(disk.files.size(), file);
-              disk.names.put(name, file);
-            });
+        .forEach((name, bytes) -> {
+          File file = new File(bytes.clone());
+          disk.files.put(disk.files.size(), file);
+          disk.names.put(name, file);
+        });
     return disk;
   }
 
@@ -144,14 +142,13 @@ public final class DiskModel {
 
   public void flush(int id) {
     File file = file(id);
-    pending.removeIf(
-        piece -> {
-          boolean flushed = piece instanceof SectorWrite write && write.file() == file;
-          if (flushed) {
-            file.write((SectorWrite) piece);
-          }
-          return flushed;
-        });
+    pending.removeIf(piece -> {
+      boolean flushed = piece instanceof SectorWrite write && write.file() == file;
+      if (flushed) {
+        file.write((SectorWrite) piece);
+      }
+      return flushed;
+    });
   }
 
   /** Discards the unflushed writes to a file. */
@@ -170,14 +167,13 @@ public final class DiskModel {
 
   public void syncDirectory() {
     Image image = new Image(names);
-    pending.removeIf(
-        piece -> {
-          boolean entry = !(piece instanceof SectorWrite);
-          if (entry) {
-            piece.applyTo(image);
-          }
-          return entry;
-        });
+    pending.removeIf(piece -> {
+      boolean entry = !(piece instanceof SectorWrite);
+      if (entry) {
+        piece.applyTo(image);
+      }
+      return entry;
+    });
     names.clear();
     names.putAll(image.names);
   }

@@ -116,9 +116,8 @@ public final class ClientCommands {
   static List<Envelope> split(Envelope envelope) {
     ForwardProposal forward = (ForwardProposal) envelope.message();
     return forward.requests().stream()
-        .map(
-            one ->
-                new Envelope(envelope.header(), new ForwardProposal(forward.term(), List.of(one))))
+        .map(one ->
+            new Envelope(envelope.header(), new ForwardProposal(forward.term(), List.of(one))))
         .toList();
   }
 

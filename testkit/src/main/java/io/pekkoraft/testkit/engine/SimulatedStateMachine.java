@@ -227,29 +227,27 @@ final class SimulatedStateMachine {
   }
 
   void carryOutEffects() {
-    enqueue(
-        () -> {
-          List<ClientRequest> done = applier.carryOut();
-          if (!done.isEmpty()) {
-            node.deliver(new NodeCommand.Proposals(done));
-          }
-        });
+    enqueue(() -> {
+      List<ClientRequest> done = applier.carryOut();
+      if (!done.isEmpty()) {
+        node.deliver(new NodeCommand.Proposals(done));
+      }
+    });
   }
 
   /**
    * @param toSend whether the snapshot is for another member
    */
   void takeSnapshot(boolean toSend) {
-    enqueue(
-        () -> {
-          NodeCommand report =
-              toSend
-                  ? applier.takeSnapshotToSend(true, this::writeInBackground)
-                  : applier.takeSnapshot(this::writeInBackground);
-          if (report != null) {
-            written(report);
-          }
-        });
+    enqueue(() -> {
+      NodeCommand report =
+          toSend
+              ? applier.takeSnapshotToSend(true, this::writeInBackground)
+              : applier.takeSnapshot(this::writeInBackground);
+      if (report != null) {
+        written(report);
+      }
+    });
   }
 
   private void writeInBackground(Supplier<NodeCommand> writing) {
@@ -284,14 +282,13 @@ final class SimulatedStateMachine {
 
   void restore(SnapshotDescriptor snapshot) {
     invariants.handed(node, snapshot);
-    enqueue(
-        () -> {
-          NodeCommand report = applier.restore(snapshot);
-          if (report instanceof NodeCommand.Applied) {
-            checks.restored(snapshot, applier.stateIndex());
-          }
-          tell(report);
-        });
+    enqueue(() -> {
+      NodeCommand report = applier.restore(snapshot);
+      if (report instanceof NodeCommand.Applied) {
+        checks.restored(snapshot, applier.stateIndex());
+      }
+      tell(report);
+    });
   }
 
   /** Snapshot files on the member's disk. A written file becomes durable after the disk latency. */

@@ -250,12 +250,11 @@ public final class SimulatedStorage {
   // --- snapshots that are sent and received
 
   void readSnapshotPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
-    parts.add(
-        () -> {
-          byte[] part = readPart(snapshot, offset, maxBytes);
-          process.later(
-              0, new NodeCommand.SnapshotPartRead(follower, snapshot, offset, new Bytes(part)));
-        });
+    parts.add(() -> {
+      byte[] part = readPart(snapshot, offset, maxBytes);
+      process.later(
+          0, new NodeCommand.SnapshotPartRead(follower, snapshot, offset, new Bytes(part)));
+    });
   }
 
   private byte[] readPart(SnapshotDescriptor snapshot, long offset, int maxBytes) {
@@ -279,29 +278,28 @@ public final class SimulatedStorage {
   }
 
   void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes) {
-    parts.add(
-        () -> {
-          if (node.disk().trouble().full) {
-            diskIsFull();
-            return;
-          }
-          long next = node.disk().receive(snapshot, offset, bytes.array());
-          String file = node.disk().receivedFile(snapshot);
-          if (file == null && next == snapshot.length()) {
-            simulation.counters().add(Counters.Kind.PARTS_REFUSED);
-            next = 0; // the content hash does not match, so start again
-          }
-          SnapshotDescriptor stored =
-              file == null
-                  ? snapshot
-                  : new SnapshotDescriptor(
-                      snapshot.position(),
-                      snapshot.chainHash(),
-                      snapshot.configuration(),
-                      file,
-                      snapshot.length(),
-                      snapshot.contentHash());
-          process.later(0, new NodeCommand.SnapshotPartStored(stored, next, file != null));
-        });
+    parts.add(() -> {
+      if (node.disk().trouble().full) {
+        diskIsFull();
+        return;
+      }
+      long next = node.disk().receive(snapshot, offset, bytes.array());
+      String file = node.disk().receivedFile(snapshot);
+      if (file == null && next == snapshot.length()) {
+        simulation.counters().add(Counters.Kind.PARTS_REFUSED);
+        next = 0; // the content hash does not match, so start again
+      }
+      SnapshotDescriptor stored =
+          file == null
+              ? snapshot
+              : new SnapshotDescriptor(
+                  snapshot.position(),
+                  snapshot.chainHash(),
+                  snapshot.configuration(),
+                  file,
+                  snapshot.length(),
+                  snapshot.contentHash());
+      process.later(0, new NodeCommand.SnapshotPartStored(stored, next, file != null));
+    });
   }
 }

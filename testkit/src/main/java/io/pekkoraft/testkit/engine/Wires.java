@@ -146,14 +146,13 @@ public final class Wires implements Connections {
   public void breakOff(Host to) {
     List.copyOf(open).stream()
         .filter(wire -> wire.leadsTo(to))
-        .forEach(
-            wire -> {
-              Wire far = wire.other;
-              wire.breaks("broken");
-              if (far != null) {
-                far.breaks("broken");
-              }
-            });
+        .forEach(wire -> {
+          Wire far = wire.other;
+          wire.breaks("broken");
+          if (far != null) {
+            far.breaks("broken");
+          }
+        });
   }
 
   @Override
@@ -268,21 +267,19 @@ public final class Wires implements Connections {
     }
 
     private void hear(Consumer<Listener> what) {
-      owner.run(
-          () -> {
-            if (!closed && listener != null) {
-              what.accept(listener);
-            }
-          });
+      owner.run(() -> {
+        if (!closed && listener != null) {
+          what.accept(listener);
+        }
+      });
     }
 
     private void breaks(String reason) {
-      hear(
-          hears -> {
-            closed = true;
-            open.remove(this);
-            hears.closed(reason);
-          });
+      hear(hears -> {
+        closed = true;
+        open.remove(this);
+        hears.closed(reason);
+      });
     }
   }
 }

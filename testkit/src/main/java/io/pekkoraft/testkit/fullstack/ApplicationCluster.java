@@ -114,15 +114,14 @@ public final class ApplicationCluster implements AutoCloseable {
   private Config config(Machine of) {
     List<Map<String, Object>> members =
         machines.stream()
-            .map(
-                machine ->
-                    Map.<String, Object>of(
-                        "id",
-                        machine.name(),
-                        "host",
-                        machine.address().host().get(),
-                        "port",
-                        machine.address().port().get()))
+            .map(machine ->
+                Map.<String, Object>of(
+                    "id",
+                    machine.name(),
+                    "host",
+                    machine.address().host().get(),
+                    "port",
+                    machine.address().port().get()))
             .toList();
     Config first = own.getOrDefault(of.name(), ConfigFactory.empty());
     String listed = "pekko-raft.node.members";

@@ -115,9 +115,8 @@ final class ApplicationFaults {
     end();
     period
         .played()
-        .forEach(
-            (verb, count) ->
-                counts.merge(KIND_OF_VERB.getOrDefault(verb, verb), count, Integer::sum));
+        .forEach((verb, count) ->
+            counts.merge(KIND_OF_VERB.getOrDefault(verb, verb), count, Integer::sum));
     return counts;
   }
 
@@ -141,12 +140,11 @@ final class ApplicationFaults {
       cluster.machine(name).resume();
       cluster.boot(name);
     }
-    terminated.forEach(
-        (name, system) ->
-            cluster.await(
-                "the restart of " + name,
-                Duration.ofMinutes(5),
-                () -> cluster.isRunning(name) && cluster.system(name).classicSystem() != system));
+    terminated.forEach((name, system) ->
+        cluster.await(
+            "the restart of " + name,
+            Duration.ofMinutes(5),
+            () -> cluster.isRunning(name) && cluster.system(name).classicSystem() != system));
   }
 
   private void next() {

@@ -555,11 +555,10 @@ public final class Disk {
     powerGoesAt = Long.MAX_VALUE;
     flushesUntilFailure = Integer.MAX_VALUE;
     directorySyncsUntilFailure = Integer.MAX_VALUE;
-    directories.forEach(
-        (path, directory) -> {
-          int[] pieces = directory.losePower(random, losesUnflushed);
-          piecesLost += pieces[0];
-          piecesKept += pieces[1];
-        });
+    directories.forEach((path, directory) -> {
+      int[] pieces = directory.losePower(random, losesUnflushed);
+      piecesLost += pieces[0];
+      piecesKept += pieces[1];
+    });
   }
 }

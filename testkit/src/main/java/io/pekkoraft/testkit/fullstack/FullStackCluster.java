@@ -19,8 +19,8 @@ import io.pekkoraft.testkit.fullstack.group.FullStackMember;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -90,9 +90,8 @@ public final class FullStackCluster {
             messages,
             disks,
             checks);
-    voters.forEach(
-        (machine, member) ->
-            members.put(machine.name(), new FullStackMember(group, machine, member, config)));
+    voters.forEach((machine, member) ->
+        members.put(machine.name(), new FullStackMember(group, machine, member, config)));
     world.network().onSend(checks::sent);
     world.network().onArrival(messages::arrived);
     world.network().onSend(this::speaks);
@@ -220,21 +219,18 @@ public final class FullStackCluster {
   public void deadLetters(String name, Consumer<DeadLetter> listener) {
     ActorSystem<?> system = system(name);
     machine(name)
-        .run(
-            () -> {
-              ActorRef<AllDeadLetters> hears =
-                  system.systemActorOf(
-                      Behaviors.receiveMessage(
-                          letter -> {
-                            listener.accept(
-                                new DeadLetter(
-                                    letter.message(), letter.sender(), letter.recipient()));
-                            return Behaviors.same();
-                          }),
-                      "hears-dead-letters",
-                      Props.empty());
-              system.eventStream().tell(new EventStream.Subscribe<>(AllDeadLetters.class, hears));
-            });
+        .run(() -> {
+          ActorRef<AllDeadLetters> hears =
+              system.systemActorOf(
+                  Behaviors.receiveMessage(letter -> {
+                    listener.accept(
+                        new DeadLetter(letter.message(), letter.sender(), letter.recipient()));
+                    return Behaviors.same();
+                  }),
+                  "hears-dead-letters",
+                  Props.empty());
+          system.eventStream().tell(new EventStream.Subscribe<>(AllDeadLetters.class, hears));
+        });
   }
 
   // --- starting and stopping; to crash a member, use its machine

@@ -75,11 +75,10 @@ public final class Instances {
    * @param token the instance's fencing token
    */
   public <M> Behavior<M> observed(long token, Behavior<M> behavior) {
-    return Behaviors.setup(
-        context -> {
-          Instance instance = begins(token);
-          return Behaviors.intercept(() -> new Observer<>(instance), behavior);
-        });
+    return Behaviors.setup(context -> {
+      Instance instance = begins(token);
+      return Behaviors.intercept(() -> new Observer<>(instance), behavior);
+    });
   }
 
   /**

@@ -242,11 +242,10 @@ public final class Machine {
     }
     world
         .time()
-        .pumping(
-            () -> {
-              running.run(code);
-              return true;
-            });
+        .pumping(() -> {
+          running.run(code);
+          return true;
+        });
   }
 
   /** Returns whether the tasks of this dispatcher are subject to {@link Disk#setLatency}. */
@@ -359,19 +358,18 @@ public final class Machine {
   public void beginTermination(Runnable then) {
     ActorSystem<?> running = system();
     world.fault(name, "terminates");
-    run(
-        () -> {
-          running.terminate();
-          // Use the Scala future, because the CompletionStage calls back on other threads.
-          running
-              .whenTerminated()
-              .onComplete(
-                  done -> {
-                    world.schedule(0, () -> hasTerminated(running, then));
-                    return null;
-                  },
-                  ExecutionContexts.fromExecutor(Runnable::run));
-        });
+    run(() -> {
+      running.terminate();
+      // Use the Scala future, because the CompletionStage calls back on other threads.
+      running
+          .whenTerminated()
+          .onComplete(
+              done -> {
+                world.schedule(0, () -> hasTerminated(running, then));
+                return null;
+              },
+              ExecutionContexts.fromExecutor(Runnable::run));
+    });
   }
 
   @SuppressWarnings("ReferenceEquality") // identity is meant

@@ -224,16 +224,15 @@ public final class Network {
       world.oversights().unordered("the commands that share a ForwardProposal or need none");
     }
     return held.stream()
-        .map(
-            flight ->
-                new OrderDelivery.Message(
-                    flight,
-                    flight.name(),
-                    () -> "",
-                    flight.route(),
-                    () -> deliverHeld(flight),
-                    () -> deliverCopy(flight.copy()),
-                    () -> drop(flight)))
+        .map(flight ->
+            new OrderDelivery.Message(
+                flight,
+                flight.name(),
+                () -> "",
+                flight.route(),
+                () -> deliverHeld(flight),
+                () -> deliverCopy(flight.copy()),
+                () -> drop(flight)))
         .toList();
   }
 

@@ -346,12 +346,11 @@ public final class VirtualWorld {
    * @param holds evaluated after every step, so it must be quick. It must have no side effects
    */
   public void always(String invariant, BooleanSupplier holds) {
-    checks.add(
-        () -> {
-          if (!holds.getAsBoolean()) {
-            violation(invariant, "the condition is no longer true");
-          }
-        });
+    checks.add(() -> {
+      if (!holds.getAsBoolean()) {
+        violation(invariant, "the condition is no longer true");
+      }
+    });
   }
 
   /**

@@ -162,10 +162,9 @@ public final class AutopilotChecks {
     AutopilotSettings settings = leader.settings().autopilot();
     List<Member> gone =
         before.members().stream()
-            .filter(
-                member ->
-                    wanted.member(member.id()) == null
-                        || (before.isVoter(member.id()) && !wanted.isVoter(member.id())))
+            .filter(member ->
+                wanted.member(member.id()) == null
+                    || (before.isVoter(member.id()) && !wanted.isVoter(member.id())))
             .toList();
     if (gone.size() != 1) {
       return gone + " are removed or demoted in one change";

@@ -98,16 +98,14 @@ final class DismissalChecks {
     boolean anotherIsKnown =
         simulation.nodes().stream()
             .mapToLong(other -> knownStart(other, node))
-            .anyMatch(
-                known ->
-                    !LossRule.isOfRun(known, own.bootId) && LossRule.isLater(known, own.before));
+            .anyMatch(known ->
+                !LossRule.isOfRun(known, own.bootId) && LossRule.isLater(known, own.before));
     boolean anotherStays =
         starts(node).values().stream()
-            .anyMatch(
-                other ->
-                    other.process != node
-                        && !other.process.knowsItsLoss()
-                        && other.spokeNanos > own.sinceNanos);
+            .anyMatch(other ->
+                other.process != node
+                    && !other.process.knowsItsLoss()
+                    && other.spokeNanos > own.sinceNanos);
     invariants.check(
         lacksPromise || anotherIsKnown || anotherStays,
         "I34 only who may lack what was promised in its name is dismissed",

@@ -55,14 +55,13 @@ public final class MembersChecks {
     NodeState state = leader.state();
     simulation.counters().add(Counters.Kind.MEMBERS_STEP);
     appended.put(state.configurationPosition(), state.configuration());
-    open.forEach(
-        (change, asked) -> {
-          if (asked == leader
-              && change.isUnderWay()
-              && state.configuration().settled().isSameAs(change.members().wanted())) {
-            begun.add(change);
-          }
-        });
+    open.forEach((change, asked) -> {
+      if (asked == leader
+          && change.isUnderWay()
+          && state.configuration().settled().isSameAs(change.members().wanted())) {
+        begun.add(change);
+      }
+    });
     invariants.conduct().admitted(leader, before, state.configuration());
     invariants.autopilot().appended(leader, before, state.configuration());
     invariants.check(

@@ -31,10 +31,9 @@ public final class ReadChecks {
     this.simulation = simulation;
     this.invariants = invariants;
     this.safety =
-        new ClientSafety<>(
-            (read, invariant, what) -> {
-              throw invariants.violation(invariant, read.toString());
-            });
+        new ClientSafety<>((read, invariant, what) -> {
+          throw invariants.violation(invariant, read.toString());
+        });
   }
 
   void committed(long index) {

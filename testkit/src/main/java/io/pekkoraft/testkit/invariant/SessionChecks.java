@@ -32,10 +32,9 @@ public final class SessionChecks {
   SessionChecks(Invariants invariants) {
     this.invariants = invariants;
     this.safety =
-        new ClientSafety<>(
-            (operation, invariant, what) -> {
-              throw invariants.violation(invariant, "operation " + operation + " " + what);
-            });
+        new ClientSafety<>((operation, invariant, what) -> {
+          throw invariants.violation(invariant, "operation " + operation + " " + what);
+        });
   }
 
   /**

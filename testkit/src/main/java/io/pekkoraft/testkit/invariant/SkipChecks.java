@@ -78,12 +78,11 @@ final class SkipChecks {
   void restored(SimulatedMember node, long index) {
     Set<Long> without = new TreeSet<>();
     namedAt()
-        .forEach(
-            (named, at) -> {
-              if (at <= index) {
-                without.add(named);
-              }
-            });
+        .forEach((named, at) -> {
+          if (at <= index) {
+            without.add(named);
+          }
+        });
     lacking.set(node.index(), without);
   }
 
@@ -107,8 +106,7 @@ final class SkipChecks {
    */
   boolean mayGoBack(SimulatedMember node, long toIndex, long tried) {
     return namedAt().keySet().stream()
-        .anyMatch(
-            named ->
-                named > toIndex && named <= tried && !lacking.get(node.index()).contains(named));
+        .anyMatch(named ->
+            named > toIndex && named <= tried && !lacking.get(node.index()).contains(named));
   }
 }

@@ -126,10 +126,9 @@ public final class StateChecks {
     this.simulation = simulation;
     this.invariants = invariants;
     this.safety =
-        new StateSafety<>(
-            (node, invariant, what) -> {
-              throw invariants.violation(node, invariant, what);
-            });
+        new StateSafety<>((node, invariant, what) -> {
+          throw invariants.violation(node, invariant, what);
+        });
     this.commitSafety = new CommitSafety<>(invariants::violated);
     this.commits = commits;
     this.handed = new long[simulation.network().room()];

@@ -155,11 +155,10 @@ public final class TimerChecks {
     long said = SessionEntry.ofPayload(entry.payload()).logTimeNanos();
     long now = said == SessionEntry.UNKNOWN ? UNKNOWN : said;
     if (now != UNKNOWN) {
-      running.replaceAll(
-          (name, timer) ->
-              timer.startedNanos() == UNKNOWN
-                  ? new Running(timer.sinceNanos(), now, timer.afterNanos())
-                  : timer);
+      running.replaceAll((name, timer) ->
+          timer.startedNanos() == UNKNOWN
+              ? new Running(timer.sinceNanos(), now, timer.afterNanos())
+              : timer);
     }
     Running last = null;
     for (Event event : events) {
@@ -172,13 +171,12 @@ public final class TimerChecks {
       }
     }
     if (now != UNKNOWN) {
-      running.forEach(
-          (name, timer) ->
-              invariants.check(
-                  timer.startedNanos() + Math.max(1, timer.afterNanos()) > now,
-                  "I37 a timer is due once the log knows that its time is over",
-                  node,
-                  () -> name + " " + timer + " has not fired by log time " + now + " in " + entry));
+      running.forEach((name, timer) ->
+          invariants.check(
+              timer.startedNanos() + Math.max(1, timer.afterNanos()) > now,
+              "I37 a timer is due once the log knows that its time is over",
+              node,
+              () -> name + " " + timer + " has not fired by log time " + now + " in " + entry));
     }
   }
 

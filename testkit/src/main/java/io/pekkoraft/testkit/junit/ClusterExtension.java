@@ -106,14 +106,11 @@ class ClusterExtension extends TempDirParameters
     KitOptions.check();
     return kind.seeds()
         .apply(method)
-        .mapToObj(
-            seed ->
-                new OneSeed(
-                    seed,
-                    new ClusterExtension(
-                        kind,
-                        instances -> kind.declared().apply(method, instances).seed(seed),
-                        true)));
+        .mapToObj(seed ->
+            new OneSeed(
+                seed,
+                new ClusterExtension(
+                    kind, instances -> kind.declared().apply(method, instances).seed(seed), true)));
   }
 
   private record OneSeed(long seed, Extension extension) implements TestTemplateInvocationContext {

@@ -73,21 +73,19 @@ record MethodTimeout(Duration limit, BooleanSupplier separateThread) {
     return annotated
         .flatMap(element -> AnnotationSupport.findAnnotation(element, Timeout.class).stream())
         .findFirst()
-        .map(
-            timeout ->
-                new MethodTimeout(
-                    Duration.ofNanos(timeout.unit().toNanos(timeout.value())),
-                    () ->
-                        timeout.threadMode() == Timeout.ThreadMode.INFERRED
-                            ? separate
-                            : timeout.threadMode() == Timeout.ThreadMode.SEPARATE_THREAD))
-        .or(
-            () ->
-                Stream.of(kind + ".method.", family + ".method.", "")
-                    .flatMap(prefix -> setting(context, prefix + "default").stream())
-                    .flatMap(text -> duration(text).stream())
-                    .findFirst()
-                    .map(limit -> new MethodTimeout(limit, () -> separate)));
+        .map(timeout ->
+            new MethodTimeout(
+                Duration.ofNanos(timeout.unit().toNanos(timeout.value())),
+                () ->
+                    timeout.threadMode() == Timeout.ThreadMode.INFERRED
+                        ? separate
+                        : timeout.threadMode() == Timeout.ThreadMode.SEPARATE_THREAD))
+        .or(() ->
+            Stream.of(kind + ".method.", family + ".method.", "")
+                .flatMap(prefix -> setting(context, prefix + "default").stream())
+                .flatMap(text -> duration(text).stream())
+                .findFirst()
+                .map(limit -> new MethodTimeout(limit, () -> separate)));
   }
 
   private static Optional<String> setting(ExtensionContext context, String name) {
@@ -125,12 +123,11 @@ record MethodTimeout(Duration limit, BooleanSupplier separateThread) {
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
     CompletableFuture<Void> alarm =
-        late.thenAccept(
-            expired -> {
-              if (expired) {
-                thread.interrupt();
-              }
-            });
+        late.thenAccept(expired -> {
+          if (expired) {
+            thread.interrupt();
+          }
+        });
     try {
       call.run();
     } catch (Throwable failure) {

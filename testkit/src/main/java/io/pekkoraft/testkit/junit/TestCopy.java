@@ -99,10 +99,9 @@ final class TestCopy {
   /** Finds an annotation by its name, because not every JUnit has its class. */
   private static Optional<Annotation> annotation(Field field, String name) {
     return Arrays.stream(field.getAnnotations())
-        .flatMap(
-            direct ->
-                Stream.concat(
-                    Stream.of(direct), Arrays.stream(direct.annotationType().getAnnotations())))
+        .flatMap(direct ->
+            Stream.concat(
+                Stream.of(direct), Arrays.stream(direct.annotationType().getAnnotations())))
         .filter(annotation -> annotation.annotationType().getName().equals(name))
         .findFirst();
   }

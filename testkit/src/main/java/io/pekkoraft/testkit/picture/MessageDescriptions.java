@@ -98,11 +98,10 @@ public final class MessageDescriptions {
               .field("commit", AppendEntries::commitIndex)
               .field(SENT, AppendEntries::sentNanos, NUMBER)
               .field("transfer", m -> transfer(m.transferId()))
-              .commands(
-                  (m, commands) ->
-                      inWords(
-                          m.slice().entries().stream()
-                              .map(one -> commands.apply(one.kind(), requestOf(one)))))
+              .commands((m, commands) ->
+                  inWords(
+                      m.slice().entries().stream()
+                          .map(one -> commands.apply(one.kind(), requestOf(one)))))
               .field("the receiver's requests", MessageDescriptions::placed),
           reply(AppendReply.class, "{success} {index}", "append")
               .field(REQUEST_SENT, AppendReply::sentNanos, NUMBER)
@@ -132,11 +131,10 @@ public final class MessageDescriptions {
               .field(
                   "bytes",
                   m -> m.requests().stream().mapToLong(one -> one.command().length()).sum())
-              .commands(
-                  (m, commands) ->
-                      inWords(
-                          m.requests().stream()
-                              .map(one -> commands.apply(one.kind(), one.command().array())))),
+              .commands((m, commands) ->
+                  inWords(
+                      m.requests().stream()
+                          .map(one -> commands.apply(one.kind(), one.command().array())))),
           reply(ForwardReply.class, "{outcome}", "forward")
               .field(
                   "request",

@@ -214,13 +214,12 @@ final class CheckVerbs {
           Arrays.stream(StageTrace.Kind.values())
               .filter(each -> StageTrace.name(each).equals(words.peek()))
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      words.error(
-                          "one of "
-                              + Arrays.stream(StageTrace.Kind.values())
-                                  .map(StageTrace::name)
-                                  .toList()));
+              .orElseThrow(() ->
+                  words.error(
+                      "one of "
+                          + Arrays.stream(StageTrace.Kind.values())
+                              .map(StageTrace::name)
+                              .toList()));
       words.skip(words.peek());
       kinds.add(kind);
     }

@@ -82,14 +82,22 @@ final class RequestObjects {
       return array;
     }
     Collection<@Nullable Object> all =
-        fitting(literal, type, List.<Collection<@Nullable Object>>of(new ArrayList<>(), new LinkedHashSet<>(), new TreeSet<>()));
+        fitting(
+            literal,
+            type,
+            List.<Collection<@Nullable Object>>of(
+                new ArrayList<>(), new LinkedHashSet<>(), new TreeSet<>()));
     parts.forEach(part -> all.add(as(part, argument(declared, 0))));
     return all;
   }
 
   private static Object entries(Literal literal, Type declared) {
     Map<@Nullable Object, @Nullable Object> all =
-        fitting(literal, raw(declared), List.<Map<@Nullable Object, @Nullable Object>>of(new LinkedHashMap<>(), new TreeMap<>()));
+        fitting(
+            literal,
+            raw(declared),
+            List.<Map<@Nullable Object, @Nullable Object>>of(
+                new LinkedHashMap<>(), new TreeMap<>()));
     for (Literal entry : literal.parts()) {
       all.put(
           as(entry.parts().get(0), argument(declared, 0)),

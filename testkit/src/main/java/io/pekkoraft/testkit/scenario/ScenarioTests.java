@@ -91,12 +91,11 @@ public final class ScenarioTests {
   /** Returns the calling test class, or null if it is unknown. */
   private static @Nullable Class<?> testClass() {
     return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-        .walk(
-            frames ->
-                frames
-                    .map(StackWalker.StackFrame::getDeclaringClass)
-                    .filter(ScenarioTests::isTestClass)
-                    .findFirst())
+        .walk(frames ->
+            frames
+                .map(StackWalker.StackFrame::getDeclaringClass)
+                .filter(ScenarioTests::isTestClass)
+                .findFirst())
         .orElse(null);
   }
 

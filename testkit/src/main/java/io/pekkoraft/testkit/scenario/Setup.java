@@ -75,14 +75,13 @@ final class Setup {
    * the line of the scenario file.
    */
   private void prepare(Words words, Consumer<Stage> preparation) {
-    preparations.add(
-        stage -> {
-          try {
-            preparation.accept(stage);
-          } catch (IllegalArgumentException e) {
-            throw words.refused(e);
-          }
-        });
+    preparations.add(stage -> {
+      try {
+        preparation.accept(stage);
+      } catch (IllegalArgumentException e) {
+        throw words.refused(e);
+      }
+    });
   }
 
   /** Parses a line, or returns false if it is not a setup line. */

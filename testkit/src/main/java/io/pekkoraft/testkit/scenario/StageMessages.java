@@ -154,13 +154,12 @@ public final class StageMessages {
   String describeHeld() {
     List<String> kinds =
         simulation.network().held().stream()
-            .map(
-                each ->
-                    "%s from %s to %s"
-                        .formatted(
-                            each.message().getClass().getSimpleName(),
-                            each.header().from(),
-                            each.header().to()))
+            .map(each ->
+                "%s from %s to %s"
+                    .formatted(
+                        each.message().getClass().getSimpleName(),
+                        each.header().from(),
+                        each.header().to()))
             .distinct()
             .toList();
     return kinds.isEmpty() ? "no message is held" : "the held ones are " + String.join(", ", kinds);

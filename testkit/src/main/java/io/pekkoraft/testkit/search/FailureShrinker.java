@@ -217,10 +217,8 @@ public final class FailureShrinker {
     if (step.verb().equals(FaultPeriod.CUT)) {
       return step.targets().stream()
           .flatMap(link -> ScriptStep.ends(link).stream())
-          .map(
-              member ->
-                  new ScriptStep(
-                      step.atNanos(), step.forNanos(), FaultPeriod.ISOLATE, List.of(member)))
+          .map(member ->
+              new ScriptStep(step.atNanos(), step.forNanos(), FaultPeriod.ISOLATE, List.of(member)))
           .toList();
     }
     return step.targets().stream().map(target -> step.withTargets(List.of(target))).toList();

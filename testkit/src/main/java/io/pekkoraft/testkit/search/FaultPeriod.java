@@ -124,9 +124,8 @@ public final class FaultPeriod {
       if (lengthNanos >= LONG_PERIOD) {
         choices
             .members()
-            .forEach(
-                member ->
-                    outagesOf(member, BEFORE_OUTAGE).forEach(step -> choices.offer(call, step)));
+            .forEach(member ->
+                outagesOf(member, BEFORE_OUTAGE).forEach(step -> choices.offer(call, step)));
       }
     } else {
       given = ScriptStep.parseAll(script);

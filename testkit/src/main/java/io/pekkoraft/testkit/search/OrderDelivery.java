@@ -260,12 +260,11 @@ public final class OrderDelivery {
     Set<String> routes = new HashSet<>();
     List<String> next = new ArrayList<>();
     messages()
-        .forEach(
-            (name, message) -> {
-              if (routes.add(message.route()) || mayOvertake) {
-                next.add(name);
-              }
-            });
+        .forEach((name, message) -> {
+          if (routes.add(message.route()) || mayOvertake) {
+            next.add(name);
+          }
+        });
     return next;
   }
 

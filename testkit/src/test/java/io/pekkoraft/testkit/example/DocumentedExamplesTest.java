@@ -86,16 +86,15 @@ class DocumentedExamplesTest {
     List<String> shown = new ArrayList<>();
     Matcher examples = SHOWN.matcher(withWholeFiles(page));
     String asItShouldBe =
-        examples.replaceAll(
-            example -> {
-              shown.add(example.group(2));
-              return Matcher.quoteReplacement(
-                  "<!-- %s#%s -->\n```java\n%s```\n"
-                      .formatted(
-                          example.group(1),
-                          example.group(2),
-                          snippet(root().resolve(example.group(1)), example.group(2))));
-            });
+        examples.replaceAll(example -> {
+          shown.add(example.group(2));
+          return Matcher.quoteReplacement(
+              "<!-- %s#%s -->\n```java\n%s```\n"
+                  .formatted(
+                      example.group(1),
+                      example.group(2),
+                      snippet(root().resolve(example.group(1)), example.group(2))));
+        });
     if ("write".equals(System.getProperty("raft.docs"))) {
       Files.writeString(file, asItShouldBe);
     } else {

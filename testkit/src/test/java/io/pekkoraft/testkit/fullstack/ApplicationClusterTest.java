@@ -26,10 +26,8 @@ class ApplicationClusterTest {
   void a_message_from_a_thread_outside_the_simulation_fails_the_run() throws InterruptedException {
     List<ActorRef<String>> actors = new ArrayList<>();
     ApplicationCluster cluster =
-        ApplicationTestKit.of(
-                system ->
-                    actors.add(
-                        system.systemActorOf(Behaviors.<String>ignore(), "told", Props.empty())))
+        ApplicationTestKit.of(system ->
+                actors.add(system.systemActorOf(Behaviors.<String>ignore(), "told", Props.empty())))
             .processes(1)
             .start();
     cluster.elapse(SECOND);
@@ -65,16 +63,14 @@ class ApplicationClusterTest {
   void the_calm_method_delivers_held_messages_and_starts_all_processes() {
     List<String> heard = new ArrayList<>();
     ApplicationCluster cluster =
-        ApplicationTestKit.of(
-                system ->
-                    system.systemActorOf(
-                        Behaviors.<String>receiveMessage(
-                            message -> {
-                              heard.add(message);
-                              return Behaviors.same();
-                            }),
-                        "ear",
-                        Props.empty()))
+        ApplicationTestKit.of(system ->
+                system.systemActorOf(
+                    Behaviors.<String>receiveMessage(message -> {
+                      heard.add(message);
+                      return Behaviors.same();
+                    }),
+                    "ear",
+                    Props.empty()))
             .start();
     cluster.hold(String.class);
     tell(cluster, "held");
@@ -178,13 +174,11 @@ class ApplicationClusterTest {
   }
 
   private static Behavior<Question> slow() {
-    return Behaviors.setup(
-        context ->
-            Behaviors.receiveMessage(
-                question -> {
-                  context.scheduleOnce(SECOND, question.replyTo(), "late");
-                  return Behaviors.same();
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.receiveMessage(question -> {
+          context.scheduleOnce(SECOND, question.replyTo(), "late");
+          return Behaviors.same();
+        }));
   }
 
   @Test
@@ -212,13 +206,12 @@ class ApplicationClusterTest {
     Instances instances = Instances.of("one");
     List<ActorRef<String>> actors = new ArrayList<>();
     ApplicationCluster cluster =
-        ApplicationTestKit.of(
-                system ->
-                    actors.add(
-                        system.systemActorOf(
-                            instances.observed(actors.size() + 1, Behaviors.<String>ignore()),
-                            "instance",
-                            Props.empty())))
+        ApplicationTestKit.of(system ->
+                actors.add(
+                    system.systemActorOf(
+                        instances.observed(actors.size() + 1, Behaviors.<String>ignore()),
+                        "instance",
+                        Props.empty())))
             .processes(2)
             .start();
     cluster.elapse(SECOND);

@@ -128,11 +128,10 @@ final class FullStackClients implements KeyValueClients.Group<String> {
     return cluster
         .group(member)
         .read(KeyValueBytes.of(request), consistency, timeout)
-        .thenApply(
-            outcome ->
-                outcome instanceof ReadOutcome.Answered answered
-                    ? new Outcome.Committed(answered.index(), answered.answer())
-                    : ((ReadOutcome.Refused) outcome).why());
+        .thenApply(outcome ->
+            outcome instanceof ReadOutcome.Answered answered
+                ? new Outcome.Committed(answered.index(), answered.answer())
+                : ((ReadOutcome.Refused) outcome).why());
   }
 
   private final class PendingRequest {

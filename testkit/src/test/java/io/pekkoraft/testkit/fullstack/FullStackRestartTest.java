@@ -43,12 +43,11 @@ class FullStackRestartTest {
     cluster.start(follower);
     cluster.elapse(Duration.ofMillis(10));
     List<Flight> answers = new ArrayList<>();
-    network.onSend(
-        flight -> {
-          if (flight.from().name().equals(follower)) {
-            answers.add(flight);
-          }
-        });
+    network.onSend(flight -> {
+      if (flight.from().name().equals(follower)) {
+        answers.add(flight);
+      }
+    });
     old.forEach(network::release);
     cluster.elapse(Duration.ofMillis(5));
     assertThat(answers).hasSize(old.size()).allMatch(answer -> answer.is(OtherLife.class));

@@ -55,12 +55,11 @@ class FullStackStorageTest {
     cluster
         .world()
         .network()
-        .onSend(
-            flight -> {
-              if (flight.from().name().equals(name)) {
-                sent.add(flight);
-              }
-            });
+        .onSend(flight -> {
+          if (flight.from().name().equals(name)) {
+            sent.add(flight);
+          }
+        });
     return sent;
   }
 
@@ -232,13 +231,12 @@ class FullStackStorageTest {
     String leader = cluster.awaitLeader();
     cluster
         .machine(leader)
-        .run(
-            () -> {
-              ActorSelection there =
-                  Adapter.toClassic(cluster.system(leader))
-                      .actorSelection("/system/pekko-raft-group/" + helper);
-              there.tell(PoisonPill.getInstance(), null);
-            });
+        .run(() -> {
+          ActorSelection there =
+              Adapter.toClassic(cluster.system(leader))
+                  .actorSelection("/system/pekko-raft-group/" + helper);
+          there.tell(PoisonPill.getInstance(), null);
+        });
     assertFailed(cluster, leader, "the actor " + helper + " has stopped");
     cluster.awaitLeaderAmong(cluster.others(leader));
   }

@@ -35,11 +35,10 @@ class InjectionTest {
     @Override
     public Object get() {
       Behavior<String> guardian =
-          Behaviors.receiveMessage(
-              value -> {
-                piped = true;
-                return Behaviors.same();
-              });
+          Behaviors.receiveMessage(value -> {
+            piped = true;
+            return Behaviors.same();
+          });
       try (ApplicationCluster cluster =
           ApplicationTestKit.ofGuardian(name -> guardian).processes(1).start()) {
         cluster.elapse(Duration.ofSeconds(1));

@@ -73,16 +73,15 @@ class LogLevelTest {
 
   /** Counts down to zero and logs each number. At zero it terminates its actor system. */
   private static Behavior<Integer> countdown(VirtualWorld world) {
-    return Behaviors.receive(
-        (context, left) -> {
-          if (left == 0) {
-            return Behaviors.stopped();
-          }
-          Logging.getLogger(context.getSystem().classicSystem(), LogLevelTest.class)
-              .info("{} left", left);
-          world.note(context.getSystem().name(), left + " left");
-          context.getSelf().tell(left - 1);
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, left) -> {
+      if (left == 0) {
+        return Behaviors.stopped();
+      }
+      Logging.getLogger(context.getSystem().classicSystem(), LogLevelTest.class)
+          .info("{} left", left);
+      world.note(context.getSystem().name(), left + " left");
+      context.getSelf().tell(left - 1);
+      return Behaviors.same();
+    });
   }
 }

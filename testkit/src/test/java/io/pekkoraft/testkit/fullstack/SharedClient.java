@@ -150,17 +150,16 @@ final class SharedClient {
               what + " for " + timeout + ", asked at " + askedNanos / 1e6 + " ms");
         });
     var unused =
-        awaited.whenComplete(
-            (value, failure) -> {
-              if (failure != null) {
-                check(false, "a request ends with an outcome", what + ": " + failure);
-                return;
-              }
-              boolean done =
-                  value instanceof TypedOutcome.Answered || value instanceof Outcome.Committed;
-              swarm.count(what + (done ? "" : ", not answered"));
-              then.accept(value);
-            });
+        awaited.whenComplete((value, failure) -> {
+          if (failure != null) {
+            check(false, "a request ends with an outcome", what + ": " + failure);
+            return;
+          }
+          boolean done =
+              value instanceof TypedOutcome.Answered || value instanceof Outcome.Committed;
+          swarm.count(what + (done ? "" : ", not answered"));
+          then.accept(value);
+        });
   }
 
   private <T> void done(
@@ -430,11 +429,10 @@ final class SharedClient {
     changes.forEach(
         entry -> last.put("%020d %s".formatted(entry.revision(), entry.key()), entry.value() + ""));
     List<String> told = new ArrayList<>();
-    last.forEach(
-        (where, value) -> {
-          String[] words = where.split(" ", 2);
-          told.add(Long.parseLong(words[0]) + " " + WATCHED + words[1] + "=" + value);
-        });
+    last.forEach((where, value) -> {
+      String[] words = where.split(" ", 2);
+      told.add(Long.parseLong(words[0]) + " " + WATCHED + words[1] + "=" + value);
+    });
     List<String> happened = facts.changes(WATCHED, after, revision);
     check(
         told.equals(happened),

@@ -189,18 +189,16 @@ final class SharedFacts {
         }
       }
     }
-    newTokens.forEach(
-        (lock, tokens) -> {
-          long last = lastTokens.getOrDefault(lock, 0L);
-          check(tokens.first() > last, "I30 tokens rise", lock + ": " + tokens + " after " + last);
-          lastTokens.put(lock, tokens.last());
-        });
-    lastHeld.forEach(
-        (lock, place) ->
-            check(
-                place < firstWaiting.getOrDefault(lock, Long.MAX_VALUE),
-                "locks are granted in request order",
-                lock + ": " + claims));
+    newTokens.forEach((lock, tokens) -> {
+      long last = lastTokens.getOrDefault(lock, 0L);
+      check(tokens.first() > last, "I30 tokens rise", lock + ": " + tokens + " after " + last);
+      lastTokens.put(lock, tokens.last());
+    });
+    lastHeld.forEach((lock, place) ->
+        check(
+            place < firstWaiting.getOrDefault(lock, Long.MAX_VALUE),
+            "locks are granted in request order",
+            lock + ": " + claims));
   }
 
   // --- locks and keys held by clients
@@ -245,12 +243,11 @@ final class SharedFacts {
   /** Returns leaked locks and keys: the group still lists them, but no client holds them. */
   List<String> forgotten(String prefix) {
     List<String> all = new ArrayList<>();
-    claims.forEach(
-        (claim, claimState) -> {
-          if (claimState.token() != 0) {
-            all.add(claim.lock() + " " + claimState.token());
-          }
-        });
+    claims.forEach((claim, claimState) -> {
+      if (claimState.token() != 0) {
+        all.add(claim.lock() + " " + claimState.token());
+      }
+    });
     present.values().stream()
         .filter(item -> item.key().startsWith(prefix))
         .filter(item -> !doubtful.getOrDefault(item.key(), () -> false).getAsBoolean())
@@ -313,14 +310,12 @@ final class SharedFacts {
     List<String> all = new ArrayList<>();
     changes
         .subMap(after, false, until, true)
-        .forEach(
-            (revision, items) ->
-                items.forEach(
-                    (key, item) -> {
-                      if (key.startsWith(prefix)) {
-                        all.add(revision + " " + key + "=" + value(item));
-                      }
-                    }));
+        .forEach((revision, items) ->
+            items.forEach((key, item) -> {
+              if (key.startsWith(prefix)) {
+                all.add(revision + " " + key + "=" + value(item));
+              }
+            }));
     return all;
   }
 

@@ -241,15 +241,14 @@ final class SharedSwarm {
           && machine.isRunning()
           && !machine.isPaused()
           && group.leadership() != null) {
-        machine.run(
-            () -> {
-              if (random.nextInt(3) == 0) {
-                var unused = group.transferLeadership(null, Duration.ofSeconds(1));
-                count("transfer");
-              } else if (seed % 2 == 0) {
-                var unused = group.status().thenAccept(status -> change(group, status));
-              }
-            });
+        machine.run(() -> {
+          if (random.nextInt(3) == 0) {
+            var unused = group.transferLeadership(null, Duration.ofSeconds(1));
+            count("transfer");
+          } else if (seed % 2 == 0) {
+            var unused = group.status().thenAccept(status -> change(group, status));
+          }
+        });
         break;
       }
     }

@@ -52,11 +52,10 @@ class StagesTest {
   }
 
   private static Behavior<Question> slow() {
-    return Behaviors.receive(
-        (context, question) -> {
-          context.scheduleOnce(question.delay(), question.replyTo(), "answer");
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, question) -> {
+      context.scheduleOnce(question.delay(), question.replyTo(), "answer");
+      return Behaviors.same();
+    });
   }
 
   private CompletableFuture<String> ask(ActorSystem<?> system, Duration delay) {
@@ -123,10 +122,9 @@ class StagesTest {
     assertThat(answer).isEqualTo("answer");
     cluster
         .machine("a")
-        .run(
-            () ->
-                assertThatThrownBy(() -> ask(cluster.system("a"), LIMIT).get(2, SECONDS))
-                    .isInstanceOf(TimeoutException.class));
+        .run(() ->
+            assertThatThrownBy(() -> ask(cluster.system("a"), LIMIT).get(2, SECONDS))
+                .isInstanceOf(TimeoutException.class));
     assertThat(cluster.now()).isEqualTo(Duration.ofSeconds(3));
   }
 
@@ -141,22 +139,19 @@ class StagesTest {
 
   @Test
   void a_message_from_the_common_pool_fails_a_test_that_ends_at_once() {
-    assertEscapes(
-        system -> {
-          ActorRef<String> remote =
-              ActorRefResolver.get(system).resolveActorRef(cluster.machine("b").address() + "/x");
-          ForkJoinPool.commonPool().execute(() -> remote.tell("from the pool"));
-        });
+    assertEscapes(system -> {
+      ActorRef<String> remote =
+          ActorRefResolver.get(system).resolveActorRef(cluster.machine("b").address() + "/x");
+      ForkJoinPool.commonPool().execute(() -> remote.tell("from the pool"));
+    });
   }
 
   @Test
   void a_timer_from_a_new_thread_fails_a_test_that_ends_at_once() {
-    assertEscapes(
-        system ->
-            new Thread(
-                    () ->
-                        system.scheduler().scheduleOnce(LIMIT, () -> {}, system.executionContext()))
-                .start());
+    assertEscapes(system ->
+        new Thread(
+                () -> system.scheduler().scheduleOnce(LIMIT, () -> {}, system.executionContext()))
+            .start());
   }
 
   @Test

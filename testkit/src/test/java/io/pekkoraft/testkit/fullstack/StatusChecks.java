@@ -136,10 +136,9 @@ final class StatusChecks {
     return failed != null
         && message instanceof ForwardReply reply
         && reply.outcomes().stream()
-            .allMatch(
-                answered ->
-                    answered.outcome() instanceof Outcome.Committed committed
-                        && committed.index() <= failed.commitIndex());
+            .allMatch(answered ->
+                answered.outcome() instanceof Outcome.Committed committed
+                    && committed.index() <= failed.commitIndex());
   }
 
   private void require(String name, RaftStatus status, String what, boolean so) {

@@ -18,11 +18,10 @@ class SystemActorPathsTest {
   void a_path_reaches_the_actor_that_has_the_name_at_that_time() {
     List<String> received = new ArrayList<>();
     Behavior<String> once =
-        Behaviors.receiveMessage(
-            message -> {
-              received.add(message);
-              return Behaviors.stopped();
-            });
+        Behaviors.receiveMessage(message -> {
+          received.add(message);
+          return Behaviors.stopped();
+        });
     try (ApplicationCluster cluster = ApplicationTestKit.of(system -> {}).processes(2).start()) {
       ActorRef<String> path =
           ActorRefResolver.get(cluster.system("a"))

@@ -53,22 +53,19 @@ class WhyTest {
     cluster.elapse(SECOND);
     assertThat(why(leader).members())
         .contains(slow + " has all of the log")
-        .anySatisfy(
-            line ->
-                assertThat(line)
-                    .matches(lost + " has not answered for [34]\\.. s, and lacks 1 entry"));
+        .anySatisfy(line ->
+            assertThat(line).matches(lost + " has not answered for [34]\\.. s, and lacks 1 entry"));
 
     cluster.isolate(slow);
     propose(leader);
     cluster.elapse(Duration.ofMillis(100));
     assertThat(why(leader).requests())
         .singleElement()
-        .satisfies(
-            line ->
-                assertThat(line)
-                    .startsWith("a command has waited 0.1 s for a majority to have entry ")
-                    .contains(lost, slow)
-                    .doesNotContain(", " + leader));
+        .satisfies(line ->
+            assertThat(line)
+                .startsWith("a command has waited 0.1 s for a majority to have entry ")
+                .contains(lost, slow)
+                .doesNotContain(", " + leader));
   }
 
   @Test
@@ -81,13 +78,12 @@ class WhyTest {
     Explanation cutOff = why(follower);
     assertThat(cutOff.summary()).startsWith(follower + " knows no leader in term ");
     assertThat(cutOff.votes())
-        .anySatisfy(
-            refused -> {
-              assertThat(refused.times()).isGreaterThan(2);
-              assertThat(refused.ago()).isLessThan(SECOND.multipliedBy(2));
-              assertThat(refused.what())
-                  .contains(" would not vote for " + follower + ": ", " has heard a leader");
-            });
+        .anySatisfy(refused -> {
+          assertThat(refused.times()).isGreaterThan(2);
+          assertThat(refused.ago()).isLessThan(SECOND.multipliedBy(2));
+          assertThat(refused.what())
+              .contains(" would not vote for " + follower + ": ", " has heard a leader");
+        });
     assertThat(cutOff.changes())
         .extracting(Change::what)
         .anySatisfy(what -> assertThat(what).startsWith("FOLLOWER -> PRE_CANDIDATE in term "));

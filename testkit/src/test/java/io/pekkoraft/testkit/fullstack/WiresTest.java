@@ -24,14 +24,13 @@ class WiresTest {
   private void count() {
     world
         .network()
-        .onSend(
-            flight -> {
-              if (flight.wire() == null) {
-                byArtery++;
-              } else {
-                byConnection++;
-              }
-            });
+        .onSend(flight -> {
+          if (flight.wire() == null) {
+            byArtery++;
+          } else {
+            byConnection++;
+          }
+        });
   }
 
   @Test

@@ -152,17 +152,16 @@ class WorldPictureTest {
 
   @Test
   void a_failed_run_is_repeated_to_record_a_picture_of_the_violation() throws IOException {
-    assertThatThrownBy(
-            () ->
-                Pictures.of(
-                    "careless of WorldPictureTest",
-                    () -> {
-                      Careless.ALL.set(0);
-                      FullStackCluster careless = FullStackCluster.of(3, 1, Careless::new);
-                      careless.commit(new byte[] {7}, TIMEOUT);
-                      careless.elapse(TIMEOUT);
-                      return careless;
-                    }))
+    assertThatThrownBy(() ->
+            Pictures.of(
+                "careless of WorldPictureTest",
+                () -> {
+                  Careless.ALL.set(0);
+                  FullStackCluster careless = FullStackCluster.of(3, 1, Careless::new);
+                  careless.commit(new byte[] {7}, TIMEOUT);
+                  careless.elapse(TIMEOUT);
+                  return careless;
+                }))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("I5")
         .hasMessageContaining("picture: ");
@@ -175,13 +174,12 @@ class WorldPictureTest {
     Instances instances = Instances.of("one");
     List<ActorRef<String>> actors = new ArrayList<>();
     ApplicationCluster application =
-        ApplicationTestKit.of(
-                system ->
-                    actors.add(
-                        system.systemActorOf(
-                            instances.observed(actors.size() + 1, Behaviors.<String>ignore()),
-                            "instance",
-                            Props.empty())))
+        ApplicationTestKit.of(system ->
+                actors.add(
+                    system.systemActorOf(
+                        instances.observed(actors.size() + 1, Behaviors.<String>ignore()),
+                        "instance",
+                        Props.empty())))
             .processes(1)
             .start();
     Picture picture = application.world().picture();

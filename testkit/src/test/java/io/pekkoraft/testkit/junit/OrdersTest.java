@@ -139,16 +139,14 @@ class OrdersTest {
     @RegisterExtension
     final ApplicationExtension processes =
         ApplicationExtension.of(
-            ApplicationTestKit.ofGuardian(
-                    name ->
-                        Behaviors.receive(
-                            (context, message) -> {
-                              received.add(name + message);
-                              if (message instanceof Integer) {
-                                tell(context.getSystem(), "b", "reply" + message);
-                              }
-                              return Behaviors.same();
-                            }))
+            ApplicationTestKit.ofGuardian(name ->
+                    Behaviors.receive((context, message) -> {
+                      received.add(name + message);
+                      if (message instanceof Integer) {
+                        tell(context.getSystem(), "b", "reply" + message);
+                      }
+                      return Behaviors.same();
+                    }))
                 .processes(2));
 
     private static void tell(ActorSystem<?> from, String to, Object message) {

@@ -128,12 +128,11 @@ class ShrunkFaultsTest {
     private boolean open = true;
 
     final ApplicationTestKit kit =
-        ApplicationTestKit.of(
-            system -> {
-              if (system.address().host().contains("c")) {
-                after(system, 800, () -> transfer(system));
-              }
-            });
+        ApplicationTestKit.of(system -> {
+          if (system.address().host().contains("c")) {
+            after(system, 800, () -> transfer(system));
+          }
+        });
 
     private static void after(ActorSystem<?> system, long millis, Runnable action) {
       system.scheduler().scheduleOnce(Duration.ofMillis(millis), action, system.executionContext());

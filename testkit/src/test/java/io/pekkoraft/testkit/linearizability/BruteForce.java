@@ -20,14 +20,13 @@ final class BruteForce<S, I, O> {
     List<Object> partitions =
         operations.stream().map(one -> specification.partition(one.input())).distinct().toList();
     return partitions.stream()
-        .allMatch(
-            partition ->
-                explains(
-                    specification.initial(),
-                    operations.stream()
-                        .filter(one -> one.outcome() != Outcome.FAILED)
-                        .filter(one -> specification.partition(one.input()).equals(partition))
-                        .toList()));
+        .allMatch(partition ->
+            explains(
+                specification.initial(),
+                operations.stream()
+                    .filter(one -> one.outcome() != Outcome.FAILED)
+                    .filter(one -> specification.partition(one.input()).equals(partition))
+                    .toList()));
   }
 
   private boolean explains(S state, List<ClientOperation<I, O>> left) {

@@ -45,12 +45,11 @@ final class RandomHistories {
     Map<String, Optional<String>> store = new HashMap<>();
     List<Open> clients = new ArrayList<>();
     PriorityQueue<Moment> queue =
-        new PriorityQueue<>(
-            (one, other) ->
-                one.time() != other.time()
-                    ? Long.compare(one.time(), other.time())
-                    : Integer.compare(
-                        one.client() * 3 + one.stage(), other.client() * 3 + other.stage()));
+        new PriorityQueue<>((one, other) ->
+            one.time() != other.time()
+                ? Long.compare(one.time(), other.time())
+                : Integer.compare(
+                    one.client() * 3 + one.stage(), other.client() * 3 + other.stage()));
     for (int client = 0; client < shape.clients(); client++) {
       clients.add(new Open());
       queue.add(new Moment(random.nextLong(100), client, 0));

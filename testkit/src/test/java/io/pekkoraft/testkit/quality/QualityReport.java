@@ -93,19 +93,17 @@ final class QualityReport {
 
   private String format() {
     StringBuilder text = new StringBuilder(HEAD);
-    parts.forEach(
-        (part, measures) -> {
-          text.append("\n## ").append(part).append("\n\n| measure | verify | soak |\n");
-          text.append("| --- | ---: | ---: |\n");
-          measures.forEach(
-              (measure, cells) -> {
-                text.append("| ").append(measure);
-                for (String column : COLUMNS) {
-                  text.append(" | ").append(cells.getOrDefault(column, ""));
-                }
-                text.append(" |\n");
-              });
-        });
+    parts.forEach((part, measures) -> {
+      text.append("\n## ").append(part).append("\n\n| measure | verify | soak |\n");
+      text.append("| --- | ---: | ---: |\n");
+      measures.forEach((measure, cells) -> {
+        text.append("| ").append(measure);
+        for (String column : COLUMNS) {
+          text.append(" | ").append(cells.getOrDefault(column, ""));
+        }
+        text.append(" |\n");
+      });
+    });
     return text.toString();
   }
 }

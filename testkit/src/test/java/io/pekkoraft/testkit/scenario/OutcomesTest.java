@@ -24,20 +24,18 @@ class OutcomesTest {
   void every_outcome_has_a_keyword_in_the_scenario_language() {
     assertThat(ONE_OF_EACH).hasSameSizeAs(Outcome.class.getPermittedSubclasses());
     assertThat(ONE_OF_EACH)
-        .allSatisfy(
-            outcome ->
-                assertThat(Outcomes.OF_REQUESTS)
-                    .contains(Outcomes.text(outcome).replaceAll(" .*", "")));
+        .allSatisfy(outcome ->
+            assertThat(Outcomes.OF_REQUESTS)
+                .contains(Outcomes.text(outcome).replaceAll(" .*", "")));
   }
 
   @Test
   void every_keyword_matches_an_outcome_or_a_pending_request() {
     assertThat(Outcomes.OF_REQUESTS)
-        .allSatisfy(
-            word ->
-                assertThat(
-                        Outcomes.is(null, word)
-                            || ONE_OF_EACH.stream().anyMatch(outcome -> Outcomes.is(outcome, word)))
-                    .isTrue());
+        .allSatisfy(word ->
+            assertThat(
+                    Outcomes.is(null, word)
+                        || ONE_OF_EACH.stream().anyMatch(outcome -> Outcomes.is(outcome, word)))
+                .isTrue());
   }
 }

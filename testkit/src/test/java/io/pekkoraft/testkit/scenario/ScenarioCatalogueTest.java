@@ -72,13 +72,12 @@ class ScenarioCatalogueTest {
     Map<String, Item> items = catalogue();
     Map<String, List<String>> files = covering();
     assertThat(items.keySet()).containsAll(files.keySet());
-    items.forEach(
-        (id, item) -> {
-          boolean shown = files.containsKey(id) || !item.tests().isEmpty();
-          assertThat(shown)
-              .as("%s has either a test or a reason for having none", id)
-              .isEqualTo(item.reason().isEmpty());
-        });
+    items.forEach((id, item) -> {
+      boolean shown = files.containsKey(id) || !item.tests().isEmpty();
+      assertThat(shown)
+          .as("%s has either a test or a reason for having none", id)
+          .isEqualTo(item.reason().isEmpty());
+    });
     long waiting = count(items, WAITS);
     long impossible = count(items, CANNOT);
     QualityFigures.of("Scenarios")
@@ -107,15 +106,14 @@ class ScenarioCatalogueTest {
     StringBuilder table = new StringBuilder("| id | | where |\n| --- | --- | --- |\n");
     Map<String, List<String>> files = covering();
     catalogue()
-        .forEach(
-            (id, item) -> {
-              List<String> where = new ArrayList<>(files.getOrDefault(id, List.of()));
-              where.addAll(item.tests());
-              if (!item.reason().isEmpty()) {
-                where.add(item.reason());
-              }
-              row(table, id, item.what(), String.join(", ", where));
-            });
+        .forEach((id, item) -> {
+          List<String> where = new ArrayList<>(files.getOrDefault(id, List.of()));
+          where.addAll(item.tests());
+          if (!item.reason().isEmpty()) {
+            where.add(item.reason());
+          }
+          row(table, id, item.what(), String.join(", ", where));
+        });
     table.append("\nOthers, without an id:\n\n| scenario | |\n| --- | --- |\n");
     for (Path file : ScenarioTests.files(ScenariosTest.FOLDER)) {
       Scenario scenario = Scenario.parse(file);

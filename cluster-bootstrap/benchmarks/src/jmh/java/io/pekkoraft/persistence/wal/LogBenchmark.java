@@ -160,9 +160,8 @@ public final class LogBenchmark {
 
   private static void print(String what, Map<String, double[]> rates) {
     StringBuilder line = new StringBuilder(String.format("%-26s", what));
-    rates.forEach(
-        (name, values) ->
-            line.append(String.format(" %" + Math.max(9, name.length()) + ".0f", median(values))));
+    rates.forEach((name, values) ->
+        line.append(String.format(" %" + Math.max(9, name.length()) + ".0f", median(values))));
     double[] bare = of(rates, "bare");
     line.append(String.format("   %3.0f %%", 100 * ratio(of(rates, "writer"), bare)));
     double[] plugIn = rates.get("plug-in");

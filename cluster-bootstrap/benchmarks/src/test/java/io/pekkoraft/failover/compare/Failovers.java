@@ -115,13 +115,9 @@ final class Failovers {
     for (int i = 0; variant.hasGroup() && instance.isPresent() && i < TRANSFERS; i++) {
       instance = nodes.arrangeLeader(instance.get(), leads, TIMEOUT);
     }
-    return instance.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "the nodes did not settle on one instance within "
-                    + TIMEOUT
-                    + ": see "
-                    + directory));
+    return instance.orElseThrow(() ->
+        new IllegalStateException(
+            "the nodes did not settle on one instance within " + TIMEOUT + ": see " + directory));
   }
 
   private static boolean another(NodeProcess survivor, String than) {

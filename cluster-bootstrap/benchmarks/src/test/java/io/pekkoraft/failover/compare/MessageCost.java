@@ -113,13 +113,12 @@ final class MessageCost {
 
   private Proxies init(ActorSystem<?> system, RaftSingletonSettings settings) {
     Behavior<String> behavior =
-        Behaviors.receiveMessage(
-            message -> {
-              if (message.equals(LAST)) {
-                handled.release();
-              }
-              return message.equals("stop") ? Behaviors.stopped() : Behaviors.same();
-            });
+        Behaviors.receiveMessage(message -> {
+          if (message.equals(LAST)) {
+            handled.release();
+          }
+          return message.equals("stop") ? Behaviors.stopped() : Behaviors.same();
+        });
     return new Proxies(
         RaftSingleton.get(system)
             .init(

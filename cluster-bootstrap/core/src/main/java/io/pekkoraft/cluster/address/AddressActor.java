@@ -115,10 +115,8 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
   public static ActorRef<Command> start(
       ActorSystem<?> system, Settings settings, Listener listener) {
     Behavior<Command> behavior =
-        Behaviors.setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> new AddressActor(context, timers, settings, listener)));
+        Behaviors.setup(context ->
+            Behaviors.withTimers(timers -> new AddressActor(context, timers, settings, listener)));
     return Transport.of(system)
         .start(
             behavior,

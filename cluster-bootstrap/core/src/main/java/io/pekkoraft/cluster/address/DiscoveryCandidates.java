@@ -48,11 +48,10 @@ public final class DiscoveryCandidates implements Candidates {
     // A discovery method may throw, which must not stop the actor that asks.
     return CompletableFuture.completedFuture(lookup)
         .thenCompose(service -> discovery.lookup(service, timeout))
-        .thenApply(
-            resolved ->
-                resolved.getAddresses().stream()
-                    .map(target -> address(target.host(), port(target)))
-                    .collect(Collectors.toSet()));
+        .thenApply(resolved ->
+            resolved.getAddresses().stream()
+                .map(target -> address(target.host(), port(target)))
+                .collect(Collectors.toSet()));
   }
 
   /** The cast is needed because Java sees Scala's optional Int as an Object. */

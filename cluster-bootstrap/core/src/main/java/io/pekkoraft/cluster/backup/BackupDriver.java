@@ -173,14 +173,12 @@ public final class BackupDriver {
               sets.deleteUnfinished(directory, failure == null);
             },
             mayBlock)
-        .handle(
-            (written, failure) ->
-                run.end()
-                    .thenCompose(
-                        ended ->
-                            failure == null
-                                ? announce(written)
-                                : CompletableFuture.<Written>failedFuture(failure)))
+        .handle((written, failure) ->
+            run.end()
+                .thenCompose(ended ->
+                    failure == null
+                        ? announce(written)
+                        : CompletableFuture.<Written>failedFuture(failure)))
         .thenCompose(result -> result);
   }
 
@@ -193,17 +191,15 @@ public final class BackupDriver {
   /** Runs a step up to {@link #ATTEMPTS} times, and refreshes the survey before each retry. */
   private <T> CompletionStage<T> attempt(int number, IntFunction<CompletionStage<T>> step) {
     return step.apply(number)
-        .exceptionallyCompose(
-            failure ->
-                number == ATTEMPTS
-                    ? CompletableFuture.failedFuture(failure)
-                    : Steps.pause(system, PAUSE)
-                        .thenCompose(paused -> BackupSurvey.from(RemoteAdmin.of(system), contact))
-                        .thenCompose(
-                            fresh -> {
-                              survey = fresh;
-                              return attempt(number + 1, step);
-                            }));
+        .exceptionallyCompose(failure ->
+            number == ATTEMPTS
+                ? CompletableFuture.failedFuture(failure)
+                : Steps.pause(system, PAUSE)
+                    .thenCompose(paused -> BackupSurvey.from(RemoteAdmin.of(system), contact))
+                    .thenCompose(fresh -> {
+                      survey = fresh;
+                      return attempt(number + 1, step);
+                    }));
   }
 
   // --- the journal
@@ -211,17 +207,16 @@ public final class BackupDriver {
   private CompletionStage<Done> makeCut() {
     progress.begins("beginning the backups");
     return attempt(1, this::tryCut)
-        .exceptionallyCompose(
-            failure -> {
-              if (order.tolerance() != Tolerance.ALL_GROUPS || survey.obstacle().isPresent()) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              isComplete = false;
-              trouble(
-                  "the journal's partitions were not backed up at the same point in time, because "
-                      + Steps.text(failure));
-              return CompletableFuture.completedFuture(Done.done());
-            });
+        .exceptionallyCompose(failure -> {
+          if (order.tolerance() != Tolerance.ALL_GROUPS || survey.obstacle().isPresent()) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          isComplete = false;
+          trouble(
+              "the journal's partitions were not backed up at the same point in time, because "
+                  + Steps.text(failure));
+          return CompletableFuture.completedFuture(Done.done());
+        });
   }
 
   private CompletionStage<Done> tryCut(int number) {
@@ -233,11 +228,10 @@ public final class BackupDriver {
         survey.partitions().stream().map(group -> survey.leader(group).orElseThrow()).toList();
     return new JournalCut(run, leaders, leader -> source(leader, number))
         .make()
-        .thenApply(
-            begun -> {
-              cut = begun;
-              return Done.done();
-            });
+        .thenApply(begun -> {
+          cut = begun;
+          return Done.done();
+        });
   }
 
   /**
@@ -249,9 +243,8 @@ public final class BackupDriver {
     Optional<NodeId> before =
         earlier(leader.group()).map(Entry::source).filter(node -> attempt <= ATTEMPTS / 2);
     return survey.holders(leader.group()).stream()
-        .filter(
-            one ->
-                one.replica().hasState() && one.replica().group().equals(leader.replica().group()))
+        .filter(one ->
+            one.replica().hasState() && one.replica().group().equals(leader.replica().group()))
         .filter(one -> before.equals(Optional.of(one.node())))
         .findFirst()
         .orElse(leader);
@@ -296,26 +289,24 @@ public final class BackupDriver {
 
   private CompletionStage<Done> fetchOfCut(Begun backup) {
     return fetch(backup)
-        .thenCompose(
-            entry ->
-                entry.index() == backup.index() || cut.size() == 1
-                    ? CompletableFuture.completedFuture(Done.done())
-                    : Steps.failed(backup.source().group() + " had to write its snapshot again"));
+        .thenCompose(entry ->
+            entry.index() == backup.index() || cut.size() == 1
+                ? CompletableFuture.completedFuture(Done.done())
+                : Steps.failed(backup.source().group() + " had to write its snapshot again"));
   }
 
   private CompletionStage<Entry> fetch(Begun backup) {
     Holder source = backup.source();
     String group = source.group();
     return run.fetch(backup, BackupSet.file(directory, group), sets.filesOf(group), progress)
-        .thenCompose(
-            header -> {
-              if (!header.group().equals(source.replica().group())) {
-                return Steps.failed(group + " was replaced during its backup");
-              }
-              Entry entry = Entry.of(header, source.node(), survey.partitions().contains(group));
-              entries.put(group, entry);
-              return CompletableFuture.completedFuture(entry);
-            });
+        .thenCompose(header -> {
+          if (!header.group().equals(source.replica().group())) {
+            return Steps.failed(group + " was replaced during its backup");
+          }
+          Entry entry = Entry.of(header, source.node(), survey.partitions().contains(group));
+          entries.put(group, entry);
+          return CompletableFuture.completedFuture(entry);
+        });
   }
 
   private CompletionStage<Done> fetchAlone(String group) {
@@ -323,11 +314,10 @@ public final class BackupDriver {
     // Those retries also give the later groups time to elect a leader, so each of them gets a
     // single attempt.
     return attempt(troubles.isEmpty() ? 1 : ATTEMPTS, number -> fetchCurrent(group, number))
-        .exceptionallyCompose(
-            failure ->
-                order.tolerance() == Tolerance.NONE
-                    ? CompletableFuture.failedFuture(failure)
-                    : fetchSubstitute(group, Steps.text(failure)));
+        .exceptionallyCompose(failure ->
+            order.tolerance() == Tolerance.NONE
+                ? CompletableFuture.failedFuture(failure)
+                : fetchSubstitute(group, Steps.text(failure)));
   }
 
   private CompletionStage<Done> fetchCurrent(String group, int number) {
@@ -346,11 +336,10 @@ public final class BackupDriver {
       return keepVanished(group);
     }
     return carryOver(group)
-        .thenApply(
-            outcome -> {
-              notes.add(group + " does not run, and " + outcome);
-              return Done.done();
-            });
+        .thenApply(outcome -> {
+          notes.add(group + " does not run, and " + outcome);
+          return Done.done();
+        });
   }
 
   /**
@@ -371,21 +360,19 @@ public final class BackupDriver {
     NodeId source = earlier(group).orElseThrow().source();
     Duration age = Duration.between(last.time(), now(system)).abs(); // a clock may be wrong
     return run.wasDeleted(group, survey.processes(), source, age)
-        .thenCompose(
-            isDeleted -> {
-              if (isDeleted) {
-                return CompletableFuture.completedFuture(Done.done());
-              }
-              if (!survey.answers(source)) {
-                return Steps.failed("no reachable process has " + group + advice);
-              }
-              return carryOver(group)
-                  .thenApply(
-                      outcome -> {
-                        trouble("no process has %s, which %s%s".formatted(group, outcome, advice));
-                        return Done.done();
-                      });
-            });
+        .thenCompose(isDeleted -> {
+          if (isDeleted) {
+            return CompletableFuture.completedFuture(Done.done());
+          }
+          if (!survey.answers(source)) {
+            return Steps.failed("no reachable process has " + group + advice);
+          }
+          return carryOver(group)
+              .thenApply(outcome -> {
+                trouble("no process has %s, which %s%s".formatted(group, outcome, advice));
+                return Done.done();
+              });
+        });
   }
 
   /**
@@ -407,11 +394,10 @@ public final class BackupDriver {
                 .thenApply(entry -> "has a possibly stale backup")
                 .exceptionallyCompose(failure -> carryOver(group))
             : carryOver(group);
-    return outcome.thenApply(
-        text -> {
-          trouble("%s %s (%s)".formatted(group, text, why));
-          return Done.done();
-        });
+    return outcome.thenApply(text -> {
+      trouble("%s %s (%s)".formatted(group, text, why));
+      return Done.done();
+    });
   }
 
   /**

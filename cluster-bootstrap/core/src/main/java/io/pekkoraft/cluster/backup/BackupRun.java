@@ -76,17 +76,14 @@ final class BackupRun {
     var question = new RemoteQuestion.Backup(step, id, attempt, member.group(), position, length);
     return admin
         .ask(member.process(), question, timeout)
-        .thenCompose(
-            answer -> {
-              if (answer instanceof RemoteAnswer.Backup done && done.failure().isEmpty()) {
-                return CompletableFuture.completedFuture(done);
-              }
-              String why =
-                  answer instanceof RemoteAnswer.Backup done
-                      ? done.failure()
-                      : "it is still starting";
-              return Steps.failed("%s at %s: %s".formatted(member.group(), member.node(), why));
-            });
+        .thenCompose(answer -> {
+          if (answer instanceof RemoteAnswer.Backup done && done.failure().isEmpty()) {
+            return CompletableFuture.completedFuture(done);
+          }
+          String why =
+              answer instanceof RemoteAnswer.Backup done ? done.failure() : "it is still starting";
+          return Steps.failed("%s at %s: %s".formatted(member.group(), member.node(), why));
+        });
   }
 
   /**
@@ -116,12 +113,11 @@ final class BackupRun {
                             process.getKey().equals(source) ? 0 : seconds,
                             0),
                         TIMEOUT)
-                    .thenAccept(
-                        answer -> {
-                          if (answer instanceof RemoteAnswer.Backup said && said.index() != 0) {
-                            isDeleted.set(true);
-                          }
-                        }))
+                    .thenAccept(answer -> {
+                      if (answer instanceof RemoteAnswer.Backup said && said.index() != 0) {
+                        isDeleted.set(true);
+                      }
+                    }))
         .handle((done, silent) -> isDeleted.get());
   }
 
@@ -141,11 +137,10 @@ final class BackupRun {
   private CompletionStage<RemoteAnswer.Backup> read(
       Begun backup, long offset, int length, int attempts) {
     return ask(Step.READ, backup.source(), backup.attempt(), offset, length, READ_TIMEOUT)
-        .exceptionallyCompose(
-            failure ->
-                attempts > 1 && Steps.cause(failure) instanceof TimeoutException
-                    ? read(backup, offset, length, attempts - 1)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            attempts > 1 && Steps.cause(failure) instanceof TimeoutException
+                ? read(backup, offset, length, attempts - 1)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -157,22 +152,20 @@ final class BackupRun {
   CompletionStage<BackupHeader> fetch(
       Begun backup, Path file, List<Path> earlier, BackupProgress progress) {
     return Steps.blocking(mayBlock, () -> new IncomingBackup(file, earlier))
-        .thenCompose(
-            incoming ->
-                Steps.repeat(mayBlock, () -> fetchPart(backup, incoming, progress))
-                    .handle(
-                        (done, failure) ->
-                            Steps.blocking(
-                                mayBlock,
-                                () -> {
-                                  var unused = ask(Step.CLOSE, backup.source(), backup.attempt());
-                                  incoming.close();
-                                  if (failure != null) {
-                                    throw new IOException(Steps.text(failure), failure);
-                                  }
-                                  return incoming.header();
-                                }))
-                    .thenCompose(closed -> closed));
+        .thenCompose(incoming ->
+            Steps.repeat(mayBlock, () -> fetchPart(backup, incoming, progress))
+                .handle((done, failure) ->
+                    Steps.blocking(
+                        mayBlock,
+                        () -> {
+                          var unused = ask(Step.CLOSE, backup.source(), backup.attempt());
+                          incoming.close();
+                          if (failure != null) {
+                            throw new IOException(Steps.text(failure), failure);
+                          }
+                          return incoming.header();
+                        }))
+                .thenCompose(closed -> closed));
   }
 
   private CompletionStage<Boolean> fetchPart(
@@ -182,19 +175,17 @@ final class BackupRun {
       return CompletableFuture.completedFuture(false);
     }
     return read(backup, next.offset(), next.length(), READ_ATTEMPTS)
-        .thenCompose(
-            answer ->
-                Steps.blocking(
-                    mayBlock,
-                    () -> {
-                      if (answer.index() != 0) {
-                        byte[] part = answer.bytes().array();
-                        incoming.add(part);
-                        progress.fetched(
-                            part.length, incoming.position(), incoming.header().length());
-                      }
-                      return true;
-                    }));
+        .thenCompose(answer ->
+            Steps.blocking(
+                mayBlock,
+                () -> {
+                  if (answer.index() != 0) {
+                    byte[] part = answer.bytes().array();
+                    incoming.add(part);
+                    progress.fetched(part.length, incoming.position(), incoming.header().length());
+                  }
+                  return true;
+                }));
   }
 
   /** Reports a complete set to each process's {@link FetchedBackups}. The stage never fails. */

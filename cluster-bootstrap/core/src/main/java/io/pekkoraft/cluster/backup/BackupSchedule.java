@@ -235,32 +235,29 @@ public final class BackupSchedule {
 
   /** Begins the backups that are due for the selected groups. */
   CompletionStage<?> look(Predicate<String> wanted) {
-    age.retain(
-        name -> {
-          RaftGroup group = groups.get().get(name);
-          return group != null && group.leadership() != null;
-        });
+    age.retain(name -> {
+      RaftGroup group = groups.get().get(name);
+      return group != null && group.leadership() != null;
+    });
     List<CompletableFuture<?>> begun = new ArrayList<>();
     groups
         .get()
-        .forEach(
-            (name, group) -> {
-              if (group.leadership() == null || !wanted.test(name)) {
-                listener.troubled(name, "");
-              } else if (underWay.containsKey(name)) {
-                reportDelay(name);
-              } else if (!isPaused(name) && underWay.putIfAbsent(name, now()) == null) {
-                age.due(name, now());
-                begun.add(
-                    group
-                        .status()
-                        .thenComposeAsync(status -> backUp(status.group(), group), mayBlock)
-                        .handle(
-                            (warning, failure) ->
-                                ended(name, failure == null ? warning.orElse(null) : null, failure))
-                        .toCompletableFuture());
-              }
-            });
+        .forEach((name, group) -> {
+          if (group.leadership() == null || !wanted.test(name)) {
+            listener.troubled(name, "");
+          } else if (underWay.containsKey(name)) {
+            reportDelay(name);
+          } else if (!isPaused(name) && underWay.putIfAbsent(name, now()) == null) {
+            age.due(name, now());
+            begun.add(
+                group
+                    .status()
+                    .thenComposeAsync(status -> backUp(status.group(), group), mayBlock)
+                    .handle((warning, failure) ->
+                        ended(name, failure == null ? warning.orElse(null) : null, failure))
+                    .toCompletableFuture());
+          }
+        });
     return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new));
   }
 
@@ -270,13 +267,12 @@ public final class BackupSchedule {
 
   private void reportDelay(String group) {
     delay(settings, Duration.between(underWay.getOrDefault(group, now()), now()))
-        .ifPresent(
-            reason -> {
-              if (!reason.equals(reported.put(group, reason))) {
-                logs.log(LOG, Level.WARN, group, group + ": " + reason);
-              }
-              listener.troubled(group, reason);
-            });
+        .ifPresent(reason -> {
+          if (!reason.equals(reported.put(group, reason))) {
+            logs.log(LOG, Level.WARN, group, group + ": " + reason);
+          }
+          listener.troubled(group, reason);
+        });
   }
 
   private boolean isPaused(String group) {

@@ -131,11 +131,8 @@ public final class BackupSets {
   public void requireSameHistory(Map<String, GroupIdentity> present, Set<String> partitions)
       throws IOException {
     Map<GroupIdentity, Path> stored = new LinkedHashMap<>();
-    finished.forEach(
-        set ->
-            set.groups()
-                .values()
-                .forEach(entry -> stored.putIfAbsent(entry.group(), set.directory())));
+    finished.forEach(set ->
+        set.groups().values().forEach(entry -> stored.putIfAbsent(entry.group(), set.directory())));
     StoredBackup.in(directory, name -> true, why -> {})
         .forEach(backup -> stored.putIfAbsent(backup.group(), backup.file()));
     Optional<String> cluster = present.values().stream().map(GroupIdentity::cluster).findFirst();
@@ -206,11 +203,10 @@ public final class BackupSets {
   private static boolean isOfSameJournal(BackupSet set, BackupSet written) {
     return set.groups().values().stream()
         .filter(entry -> entry.isPartition() || set.partitions().isEmpty())
-        .allMatch(
-            entry -> {
-              BackupSet.Entry now = written.groups().get(entry.group().group());
-              return now == null ? !entry.isPartition() : now.group().equals(entry.group());
-            });
+        .allMatch(entry -> {
+          BackupSet.Entry now = written.groups().get(entry.group().group());
+          return now == null ? !entry.isPartition() : now.group().equals(entry.group());
+        });
   }
 
   /**
@@ -221,9 +217,8 @@ public final class BackupSets {
    */
   public void deleteUnfinished(Path own, boolean isWritten) {
     unfinished.stream()
-        .filter(
-            set ->
-                isManual(set) == isManual(own) && Files.notExists(set.resolve(BackupSet.MANIFEST)))
+        .filter(set ->
+            isManual(set) == isManual(own) && Files.notExists(set.resolve(BackupSet.MANIFEST)))
         .skip(isWritten ? 0 : 1)
         .forEach(BackupSets::delete);
   }

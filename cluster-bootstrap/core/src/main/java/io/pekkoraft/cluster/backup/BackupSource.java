@@ -102,33 +102,30 @@ public final class BackupSource implements RemoteAdmin.Source {
     Set<String> idle = new ConcurrentSkipListSet<>(groups.stored());
     Map<String, Replica> replicas = new ConcurrentSkipListMap<>();
     List<CompletableFuture<?>> asked = new ArrayList<>();
-    members.forEach(
-        (name, member) -> {
-          if (member.hasLog()) {
-            idle.add(name);
-          }
-          if (member.run() != null && !member.isStopped()) {
-            CompletionStage<String> obstacle = groups.obstacle(name).exceptionally(unknown -> "");
-            asked.add(
-                member
-                    .status()
-                    .thenAcceptBoth(
-                        obstacle, (status, why) -> replicas.put(name, replica(status, why)))
-                    .toCompletableFuture());
-          }
-        });
+    members.forEach((name, member) -> {
+      if (member.hasLog()) {
+        idle.add(name);
+      }
+      if (member.run() != null && !member.isStopped()) {
+        CompletionStage<String> obstacle = groups.obstacle(name).exceptionally(unknown -> "");
+        asked.add(
+            member
+                .status()
+                .thenAcceptBoth(obstacle, (status, why) -> replicas.put(name, replica(status, why)))
+                .toCompletableFuture());
+      }
+    });
     return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> {
-              replicas.values().removeIf(replica -> replica.group().incarnation() == 0);
-              idle.removeAll(replicas.keySet());
-              return new RemoteAnswer.Inventory(
-                  node,
-                  groups.partitions(),
-                  List.copyOf(book.addresses().values()),
-                  List.copyOf(replicas.values()),
-                  List.copyOf(idle));
-            });
+        .thenApply(all -> {
+          replicas.values().removeIf(replica -> replica.group().incarnation() == 0);
+          idle.removeAll(replicas.keySet());
+          return new RemoteAnswer.Inventory(
+              node,
+              groups.partitions(),
+              List.copyOf(book.addresses().values()),
+              List.copyOf(replicas.values()),
+              List.copyOf(idle));
+        });
   }
 
   private static Replica replica(RaftStatus status, String obstacle) {
@@ -207,15 +204,11 @@ public final class BackupSource implements RemoteAdmin.Source {
     return member
         .currentIndex(LONGEST_HOLD)
         .whenComplete((index, failure) -> member.releaseWrites(hold))
-        .thenCompose(
-            index ->
-                groups
-                    .obstacle(group)
-                    .thenCompose(
-                        why ->
-                            why.isEmpty()
-                                ? CompletableFuture.completedFuture(index)
-                                : Steps.failed(why)));
+        .thenCompose(index ->
+            groups
+                .obstacle(group)
+                .thenCompose(why ->
+                    why.isEmpty() ? CompletableFuture.completedFuture(index) : Steps.failed(why)));
   }
 
   /**
@@ -226,13 +219,10 @@ public final class BackupSource implements RemoteAdmin.Source {
   private CompletionStage<Long> whenBegun(RemoteQuestion.Backup asked) throws IOException {
     HostedMember member = member(asked);
     return orZero(begin(asked).begun())
-        .thenCompose(
-            index ->
-                index != 0
-                    ? CompletableFuture.completedFuture(index)
-                    : member
-                        .status()
-                        .thenCompose(status -> unlessBehind(status, asked.position())));
+        .thenCompose(index ->
+            index != 0
+                ? CompletableFuture.completedFuture(index)
+                : member.status().thenCompose(status -> unlessBehind(status, asked.position())));
   }
 
   private static CompletionStage<Long> unlessBehind(RaftStatus status, long index) {
@@ -260,12 +250,11 @@ public final class BackupSource implements RemoteAdmin.Source {
         member
             .backupThrough(asked.position(), begun::complete, LONGEST_SNAPSHOT)
             .thenApply(OutgoingBackup::new)
-            .whenComplete(
-                (opened, failure) -> {
-                  if (failure != null) {
-                    begun.completeExceptionally(failure);
-                  }
-                })
+            .whenComplete((opened, failure) -> {
+              if (failure != null) {
+                begun.completeExceptionally(failure);
+              }
+            })
             .toCompletableFuture();
     Export export = new Export(asked.attempt(), begun, backup);
     session.exports.put(asked.group(), export);
@@ -287,17 +276,15 @@ public final class BackupSource implements RemoteAdmin.Source {
 
   private CompletionStage<RemoteAnswer.Backup> read(Export export, RemoteQuestion.Backup asked) {
     return orZero(export.backup().thenApply(opened -> 1L))
-        .thenCompose(
-            isWritten ->
-                isWritten == 0
-                    ? CompletableFuture.completedFuture(new RemoteAnswer.Backup(0, NOTHING, ""))
-                    : export
-                        .backup()
-                        .thenCompose(
-                            backup ->
-                                Steps.blocking(
-                                    mayBlock, () -> backup.read(asked.position(), asked.length())))
-                        .thenApply(part -> new RemoteAnswer.Backup(1, new Bytes(part), "")));
+        .thenCompose(isWritten ->
+            isWritten == 0
+                ? CompletableFuture.completedFuture(new RemoteAnswer.Backup(0, NOTHING, ""))
+                : export
+                    .backup()
+                    .thenCompose(backup ->
+                        Steps.blocking(
+                            mayBlock, () -> backup.read(asked.position(), asked.length())))
+                    .thenApply(part -> new RemoteAnswer.Backup(1, new Bytes(part), "")));
   }
 
   private synchronized void endIfSilent(long run) {

@@ -63,11 +63,10 @@ public final class BackupSurvey {
   private CompletionStage<Done> ask(RemoteAdmin admin, String process) {
     return admin
         .ask(process, new RemoteQuestion.Inventory(), timeout)
-        .thenCompose(
-            answer ->
-                Steps.forAll(
-                    add(process, answer),
-                    other -> ask(admin, other).exceptionally(silent -> Done.done())));
+        .thenCompose(answer ->
+            Steps.forAll(
+                add(process, answer),
+                other -> ask(admin, other).exceptionally(silent -> Done.done())));
   }
 
   /**
@@ -151,10 +150,9 @@ public final class BackupSurvey {
             .toList();
     return !stored.isEmpty()
         && stored.stream()
-            .allMatch(
-                group ->
-                    group.cluster().equals(cluster)
-                        && running.getOrDefault(group.group(), group).equals(group));
+            .allMatch(group ->
+                group.cluster().equals(cluster)
+                    && running.getOrDefault(group.group(), group).equals(group));
   }
 
   /**
@@ -164,11 +162,9 @@ public final class BackupSurvey {
   public List<Holder> holders(String group) {
     List<Holder> all = holders.getOrDefault(group, List.of());
     return all.stream()
-        .filter(
-            one ->
-                all.stream()
-                    .noneMatch(
-                        other -> one.replica().group().isReplacedBy(other.replica().group())))
+        .filter(one ->
+            all.stream()
+                .noneMatch(other -> one.replica().group().isReplacedBy(other.replica().group())))
         .sorted(Comparator.comparing(Holder::process))
         .toList();
   }

@@ -100,21 +100,19 @@ public final class ChosenBackups {
   private List<StoredBackup> partitions() {
     return groups.values().stream()
         .filter(ChosenBackups::mayBePartition)
-        .filter(
-            backup -> {
-              PartitionNames names = PartitionNames.ofGroup(backup.group().group());
-              return !groups.containsKey(names.group(names.count()));
-            })
+        .filter(backup -> {
+          PartitionNames names = PartitionNames.ofGroup(backup.group().group());
+          return !groups.containsKey(names.group(names.count()));
+        })
         .toList();
   }
 
   private boolean mixesHistories() {
     return partitions().stream()
-            .map(
-                backup ->
-                    backup.header().last().term() < GroupIdentity.TERMS
-                        ? -1
-                        : backup.group().beginning())
+            .map(backup ->
+                backup.header().last().term() < GroupIdentity.TERMS
+                    ? -1
+                    : backup.group().beginning())
             .distinct()
             .count()
         > 1;
@@ -203,13 +201,12 @@ public final class ChosenBackups {
     }
     if (!isSelection) {
       missingPartitions(groups)
-          .forEach(
-              group ->
-                  lines.add(
-                      "lost: all of the partition '"
-                          + group
-                          + "', which has no backup here. To go on without it, use raft recover"
-                          + " --empty afterwards"));
+          .forEach(group ->
+              lines.add(
+                  "lost: all of the partition '"
+                      + group
+                      + "', which has no backup here. To go on without it, use raft recover"
+                      + " --empty afterwards"));
     }
     sets.forEach(set -> set.warnings().forEach(note -> lines.add("warning: " + note)));
     mismatch().ifPresent(lines::add);

@@ -114,11 +114,10 @@ final class FileChoice {
       List<List<StoredBackup>> others =
           incarnations.stream().filter(one -> !one.equals(latest)).toList();
       if (others.stream().allMatch(other -> precedes(other, latest))) {
-        others.forEach(
-            other ->
-                unusable.accept(
-                    "the backups from before a restore or recovery, of which the most complete is "
-                        + other.get(0)));
+        others.forEach(other ->
+            unusable.accept(
+                "the backups from before a restore or recovery, of which the most complete is "
+                    + other.get(0)));
         return latest;
       }
     }

@@ -72,13 +72,12 @@ final class JournalCut {
   private CompletionStage<Done> confirm(Holder leader) {
     long backedUp = Objects.requireNonNull(begun.get(leader.group())).index();
     return run.ask(Step.CONFIRM, leader, attempt)
-        .thenCompose(
-            current ->
-                current == backedUp || !areSeveral()
-                    ? CompletableFuture.completedFuture(Done.done())
-                    : Steps.failed(
-                        leader.group()
-                            + " went on writing before all partitions had begun their backups"));
+        .thenCompose(current ->
+            current == backedUp || !areSeveral()
+                ? CompletableFuture.completedFuture(Done.done())
+                : Steps.failed(
+                    leader.group()
+                        + " went on writing before all partitions had begun their backups"));
   }
 
   /**

@@ -141,13 +141,12 @@ public final class SetChoice {
   private static boolean hasLaterWrites(BackupSet set, BackupSet than) {
     return set.groups().values().stream()
         .filter(BackupSet.Entry::isPartition)
-        .anyMatch(
-            entry -> {
-              BackupSet.Entry other = than.groups().get(entry.group().group());
-              return other != null
-                  && other.group().equals(entry.group())
-                  && entry.index() > other.index();
-            });
+        .anyMatch(entry -> {
+          BackupSet.Entry other = than.groups().get(entry.group().group());
+          return other != null
+              && other.group().equals(entry.group())
+              && entry.index() > other.index();
+        });
   }
 
   /**

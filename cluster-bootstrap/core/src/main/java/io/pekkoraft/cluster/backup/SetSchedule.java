@@ -95,16 +95,14 @@ final class SetSchedule {
       var unused =
           Steps.blocking(checking, this::lookOnce)
               .thenCompose(work -> work)
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure != null) {
-                      age.due(
-                          SETS, BackupDriver.now(system)); // enables the alert for overdue backups
-                      LOG.debug("the backup schedule could not ask its own process", failure);
-                    }
-                    endAttempt();
-                    isLooking.set(false);
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure != null) {
+                  age.due(SETS, BackupDriver.now(system)); // enables the alert for overdue backups
+                  LOG.debug("the backup schedule could not ask its own process", failure);
+                }
+                endAttempt();
+                isLooking.set(false);
+              });
     } else {
       reportDelay();
     }
@@ -172,10 +170,8 @@ final class SetSchedule {
     Optional<String> obstacle = survey.obstacle();
     if (!survey.older().isEmpty()) {
       return rest()
-          .thenAccept(
-              done ->
-                  separate.look(
-                      group -> obstacle.isEmpty() || !survey.partitions().contains(group)));
+          .thenAccept(done ->
+              separate.look(group -> obstacle.isEmpty() || !survey.partitions().contains(group)));
     }
     separate.rest();
     Holder driver =
@@ -230,20 +226,19 @@ final class SetSchedule {
             acceptsIncomplete ? Tolerance.ALL_GROUPS : Tolerance.OTHER_GROUPS,
             settings.keep());
     return BackupDriver.write(system, self, order, new BackupProgress(), survey)
-        .handle(
-            (written, failure) -> {
-              if (failure == null) {
-                succeeded(driver, written);
-              } else {
-                pauseLonger();
-                failed(
-                    driver,
-                    Files.isDirectory(settings.directory())
-                        ? Steps.text(failure)
-                        : BackupSchedule.NO_DIRECTORY);
-              }
-              return Done.done();
-            });
+        .handle((written, failure) -> {
+          if (failure == null) {
+            succeeded(driver, written);
+          } else {
+            pauseLonger();
+            failed(
+                driver,
+                Files.isDirectory(settings.directory())
+                    ? Steps.text(failure)
+                    : BackupSchedule.NO_DIRECTORY);
+          }
+          return Done.done();
+        });
   }
 
   /**

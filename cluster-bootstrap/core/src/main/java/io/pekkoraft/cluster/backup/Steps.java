@@ -46,16 +46,15 @@ final class Steps {
     var unused =
         CompletableFuture.completedFuture(step)
             .thenComposeAsync(Supplier::get, executor)
-            .whenComplete(
-                (again, failure) -> {
-                  if (failure != null) {
-                    done.completeExceptionally(failure);
-                  } else if (again) {
-                    repeat(executor, step, done);
-                  } else {
-                    done.complete(Done.done());
-                  }
-                });
+            .whenComplete((again, failure) -> {
+              if (failure != null) {
+                done.completeExceptionally(failure);
+              } else if (again) {
+                repeat(executor, step, done);
+              } else {
+                done.complete(Done.done());
+              }
+            });
   }
 
   /**

@@ -51,13 +51,12 @@ final class HiddenSettings {
     ConfigParseOptions options = ConfigParseOptions.defaults().setClassLoader(loader);
     loader
         .resources("application.conf")
-        .forEach(
-            url ->
-                refuse(
-                    running,
-                    with -> ConfigFactory.parseURL(url, with),
-                    options,
-                    name -> name.contains(INCLUDE)));
+        .forEach(url ->
+            refuse(
+                running,
+                with -> ConfigFactory.parseURL(url, with),
+                options,
+                name -> name.contains(INCLUDE)));
     refuse(
         running,
         with -> ConfigFactory.parseApplicationReplacement(with).orElseGet(ConfigFactory::empty),

@@ -49,11 +49,10 @@ public record Library(
   private Optional<String> problem(String feature, ClassLoader loader) {
     return find(anyClass, loader)
         .filter(present -> !isNewEnough(loader))
-        .map(
-            present ->
-                ("%s needs %s %s or newer, but the class path has an older version in %s. See"
-                        + " \"Other libraries\" in docs/setup.md.")
-                    .formatted(feature, name, lowestVersion, jarOf(present)));
+        .map(present ->
+            ("%s needs %s %s or newer, but the class path has an older version in %s. See"
+                    + " \"Other libraries\" in docs/setup.md.")
+                .formatted(feature, name, lowestVersion, jarOf(present)));
   }
 
   private boolean isNewEnough(ClassLoader loader) {

@@ -111,12 +111,11 @@ public record OwnAddress(String text) {
   public MemberList list(NodeConfiguration configuration) {
     List<Entry> entries =
         configuration.members().stream()
-            .map(
-                member ->
-                    new Entry(
-                        member.id(),
-                        member.host().isEmpty() ? "" : addressOf(member),
-                        member.witness()))
+            .map(member ->
+                new Entry(
+                    member.id(),
+                    member.host().isEmpty() ? "" : addressOf(member),
+                    member.witness()))
             .toList();
     return new MemberList(entries);
   }

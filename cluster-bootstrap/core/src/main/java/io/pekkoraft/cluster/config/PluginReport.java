@@ -88,11 +88,9 @@ public final class PluginReport {
         Stream.of(Store.values())
             .filter(store -> !store.isReplicated(config))
             .filter(store -> !NO_STORE.contains(value(config, store.setting)))
-            .map(
-                store ->
-                    "%s overrides %s, so %s would not go to the replicated journal."
-                        .formatted(
-                            described(config, store.setting), JOURNAL_INCLUDE, store.content))
+            .map(store ->
+                "%s overrides %s, so %s would not go to the replicated journal."
+                    .formatted(described(config, store.setting), JOURNAL_INCLUDE, store.content))
             .toList();
     if (!overrides.isEmpty()) {
       throw OperatorException.configuration(

@@ -100,10 +100,9 @@ public final class RestoreMark implements WriteGate {
 
   private static String format(Map<String, RestoredLog> groups) {
     StringBuilder text = new StringBuilder();
-    groups.forEach(
-        (name, log) ->
-            text.append(name + " = " + log.epoch())
-                .append(" " + log.taken().term() + " " + log.taken().index() + "\n"));
+    groups.forEach((name, log) ->
+        text.append(name + " = " + log.epoch())
+            .append(" " + log.taken().term() + " " + log.taken().index() + "\n"));
     return text.toString();
   }
 

@@ -101,16 +101,13 @@ public final class FormationActor
       FormationListener listener,
       MemberSleep sleep,
       Predicate<Proposal> mayRun) {
-    return Behaviors.setup(
-        context ->
-            OwnRecoveryPermit.around(
-                context,
-                WaitForRoom.around(
-                    settings.journalPlugin(),
-                    Behaviors.withTimers(
-                        timers ->
-                            new FormationActor(
-                                settings, listener, sleep, mayRun, context, timers)))));
+    return Behaviors.setup(context ->
+        OwnRecoveryPermit.around(
+            context,
+            WaitForRoom.around(
+                settings.journalPlugin(),
+                Behaviors.withTimers(timers ->
+                    new FormationActor(settings, listener, sleep, mayRun, context, timers)))));
   }
 
   /**
@@ -322,11 +319,10 @@ public final class FormationActor
     FormationEvent event = decided.get();
     return Effect()
         .persist(event)
-        .thenRun(
-            (FormationState state) -> {
-              LOG.debug("{}", event);
-              start.announce(state);
-              context.getSelf().tell(Internal.DECIDE);
-            });
+        .thenRun((FormationState state) -> {
+          LOG.debug("{}", event);
+          start.announce(state);
+          context.getSelf().tell(Internal.DECIDE);
+        });
   }
 }

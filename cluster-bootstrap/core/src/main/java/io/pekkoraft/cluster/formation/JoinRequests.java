@@ -93,10 +93,9 @@ final class JoinRequests {
     }
     awaited
         .entrySet()
-        .removeIf(
-            process ->
-                !now.isJoint()
-                    && now.has(process.getKey(), process.getValue())
-                    && (now.isVoter(process.getKey()) || now.onlyLearns(process.getKey())));
+        .removeIf(process ->
+            !now.isJoint()
+                && now.has(process.getKey(), process.getValue())
+                && (now.isVoter(process.getKey()) || now.onlyLearns(process.getKey())));
   }
 }

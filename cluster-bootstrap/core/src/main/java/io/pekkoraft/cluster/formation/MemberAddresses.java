@@ -129,13 +129,12 @@ final class MemberAddresses {
     doubted.keySet().removeIf(id -> candidates(id).allMatch(one -> one.equals(book.address(id))));
     doubted.replaceAll((id, rounds) -> Math.min(rounds + 1, SILENT_ROUNDS));
     Set<String> addresses = new TreeSet<>();
-    doubted.forEach(
-        (id, rounds) -> {
-          Stream.ofNullable(book.address(id)).forEach(addresses::add);
-          if (rounds == SILENT_ROUNDS) {
-            candidates(id).forEach(addresses::add);
-          }
-        });
+    doubted.forEach((id, rounds) -> {
+      Stream.ofNullable(book.address(id)).forEach(addresses::add);
+      if (rounds == SILENT_ROUNDS) {
+        candidates(id).forEach(addresses::add);
+      }
+    });
     return addresses;
   }
 

@@ -70,15 +70,14 @@ public final class GroupDeletions {
     for (String group : data.unfinishedDeletions().keySet()) {
       var unused =
           enqueue(() -> finish(group))
-              .exceptionally(
-                  failure -> {
-                    LOG.warn(
-                        "{}: the rest of the deleted group could not be removed; the next start of"
-                            + " the process tries again: {}",
-                        group,
-                        failure.toString());
-                    return Done.done();
-                  });
+              .exceptionally(failure -> {
+                LOG.warn(
+                    "{}: the rest of the deleted group could not be removed; the next start of"
+                        + " the process tries again: {}",
+                    group,
+                    failure.toString());
+                return Done.done();
+              });
     }
   }
 
@@ -93,18 +92,16 @@ public final class GroupDeletions {
     Set<String> others = new TreeSet<>(here.book().addresses().values());
     others.remove(here.address());
     return requireNotInUse(data.identity(group), others)
-        .thenCompose(
-            unused ->
-                enqueue(
-                    () -> {
-                      if (others.isEmpty() || !ranHere) {
-                        requireNotGrown(group);
-                      }
-                      data.markDeleted(group);
-                      deletedAtNanos.put(group, nowNanos());
-                      marked.run();
-                      return finish(group).thenCompose(done -> prepareSuccessor(group));
-                    }));
+        .thenCompose(unused ->
+            enqueue(() -> {
+              if (others.isEmpty() || !ranHere) {
+                requireNotGrown(group);
+              }
+              data.markDeleted(group);
+              deletedAtNanos.put(group, nowNanos());
+              marked.run();
+              return finish(group).thenCompose(done -> prepareSuccessor(group));
+            }));
   }
 
   /**

@@ -45,26 +45,24 @@ final class LeaderSurvey {
             processes.stream()
                 .map(process -> ask(process, own, answers).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .handle(
-            (all, someAreSilent) ->
-                answers.stream().anyMatch(it -> knows(it, own) && leads(it, answers)));
+        .handle((all, someAreSilent) ->
+            answers.stream().anyMatch(it -> knows(it, own) && leads(it, answers)));
   }
 
   private CompletionStage<?> ask(String process, Identity own, List<RaftStatus> answers) {
     return RemoteAdmin.of(here.system())
         .ask(process, new RemoteQuestion.Status(own.group()), TIMEOUT)
-        .thenAccept(
-            answer -> {
-              if (answer instanceof RemoteAnswer.Status other
-                  && other.status().group().cluster().equals(own.cluster())) {
-                answers.add(other.status());
-                other
-                    .status()
-                    .configuration()
-                    .members()
-                    .forEach(it -> here.surveyed().add(it.address()));
-              }
-            });
+        .thenAccept(answer -> {
+          if (answer instanceof RemoteAnswer.Status other
+              && other.status().group().cluster().equals(own.cluster())) {
+            answers.add(other.status());
+            other
+                .status()
+                .configuration()
+                .members()
+                .forEach(it -> here.surveyed().add(it.address()));
+          }
+        });
   }
 
   private static boolean knows(RaftStatus status, Identity own) {
@@ -82,11 +80,10 @@ final class LeaderSurvey {
 
   private static boolean supports(NodeId voter, RaftStatus leader, List<RaftStatus> answers) {
     return answers.stream()
-        .anyMatch(
-            it ->
-                it.node().equals(voter)
-                    && it.group().equals(leader.group())
-                    && it.term() == leader.term()
-                    && (it.role() == Role.LEADER || it.role() == Role.FOLLOWER));
+        .anyMatch(it ->
+            it.node().equals(voter)
+                && it.group().equals(leader.group())
+                && it.term() == leader.term()
+                && (it.role() == Role.LEADER || it.role() == Role.FOLLOWER));
   }
 }

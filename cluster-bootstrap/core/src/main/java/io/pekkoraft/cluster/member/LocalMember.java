@@ -147,12 +147,11 @@ public final class LocalMember extends MemberRequests {
     var unused =
         refusal
             .thenRun(() -> lifecycle.unlessStopped(() -> formAfter(refusal)))
-            .whenComplete(
-                (formed, failure) -> {
-                  if (failure != null) {
-                    handler.failed(String.valueOf(failure.getCause()));
-                  }
-                });
+            .whenComplete((formed, failure) -> {
+              if (failure != null) {
+                handler.failed(String.valueOf(failure.getCause()));
+              }
+            });
   }
 
   private void form() {
@@ -367,15 +366,14 @@ public final class LocalMember extends MemberRequests {
         ? CompletableFuture.completedFuture(new Explanation(with(remarks, notStarted())))
         : running
             .why()
-            .thenApply(
-                why ->
-                    new Explanation(
-                        with(remarks, explained(PresentAddresses.in(why.status(), here.book()))),
-                        why.members(),
-                        why.requests(),
-                        why.queues(),
-                        why.votes(),
-                        why.changes()))
+            .thenApply(why ->
+                new Explanation(
+                    with(remarks, explained(PresentAddresses.in(why.status(), here.book()))),
+                    why.members(),
+                    why.requests(),
+                    why.queues(),
+                    why.votes(),
+                    why.changes()))
             .thenApply(DowningLog.of(here.system())::addTo)
             .thenApply(why -> HostReport.addTo(why, here.system()));
   }

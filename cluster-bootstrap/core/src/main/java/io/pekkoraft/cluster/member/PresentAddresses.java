@@ -31,11 +31,10 @@ final class PresentAddresses {
     Configuration present =
         status
             .configuration()
-            .withAddresses(
-                member ->
-                    member.hasJoined()
-                        ? Objects.requireNonNullElse(book.address(member.id()), member.address())
-                        : member.address());
+            .withAddresses(member ->
+                member.hasJoined()
+                    ? Objects.requireNonNullElse(book.address(member.id()), member.address())
+                    : member.address());
     return new RaftStatus(
         status.group(),
         status.node(),

@@ -93,11 +93,10 @@ public record ProcessContext(
   Configuration listedMembers() {
     List<Member> members =
         list.ids().stream()
-            .map(
-                id -> {
-                  String known = book.address(id);
-                  return new Member(id, 0, known == null ? "" : known, isWitness(id));
-                })
+            .map(id -> {
+              String known = book.address(id);
+              return new Member(id, 0, known == null ? "" : known, isWitness(id));
+            })
             .toList();
     return new Configuration(members);
   }

@@ -141,16 +141,15 @@ final class Rejoin {
         () -> {
           var unused =
               RejoinPreparation.declareUnused(here.system(), journal, ids)
-                  .whenComplete(
-                      (done, failure) -> {
-                        if (failure == null) {
-                          lifecycle.log(
-                              Level.WARN, directory.identity().group() + ": " + again.reason());
-                          lifecycle.formAgain(again, membership.formationSettings());
-                        } else {
-                          lifecycle.fail(reason + "; and the log cannot be used: " + failure);
-                        }
-                      });
+                  .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                      lifecycle.log(
+                          Level.WARN, directory.identity().group() + ": " + again.reason());
+                      lifecycle.formAgain(again, membership.formationSettings());
+                    } else {
+                      lifecycle.fail(reason + "; and the log cannot be used: " + failure);
+                    }
+                  });
         };
     return lifecycle.endRun(state -> state instanceof Forming, again, Runnable::run, form);
   }
@@ -188,18 +187,17 @@ final class Rejoin {
       String journal = here.configuration().journalPlugin();
       var unused =
           RejoinPreparation.prepare(here.system(), journal, data, membership.identity().group())
-              .whenComplete(
-                  (prepared, failure) -> {
-                    done.complete(Done.done());
-                    if (failure == null) {
-                      membership.replaceDirectory(prepared);
-                      lifecycle.formAgain(rejoining, membership.formationSettings());
-                    } else if (isTransient(failure)) {
-                      prepareLater(rejoining, reason, failure);
-                    } else {
-                      lifecycle.fail(reason + "; and the log cannot be used: " + failure);
-                    }
-                  });
+              .whenComplete((prepared, failure) -> {
+                done.complete(Done.done());
+                if (failure == null) {
+                  membership.replaceDirectory(prepared);
+                  lifecycle.formAgain(rejoining, membership.formationSettings());
+                } else if (isTransient(failure)) {
+                  prepareLater(rejoining, reason, failure);
+                } else {
+                  lifecycle.fail(reason + "; and the log cannot be used: " + failure);
+                }
+              });
     } catch (IOException | RuntimeException failed) {
       done.complete(Done.done());
       if (isTransient(failed)) {

@@ -132,14 +132,12 @@ final class UnreadableLog {
    * @param hasJustFailed true in the first round after the member has tried to read its data
    */
   private void askLater(Rejoining waiting, String reason, boolean hasJustFailed) {
-    afterPause(
-        () -> {
-          var unused =
-              survey
-                  .isLedWithout(membership.identity())
-                  .thenAcceptAsync(
-                      led -> decide(waiting, reason, hasJustFailed, led), here.mayBlock());
-        });
+    afterPause(() -> {
+      var unused =
+          survey
+              .isLedWithout(membership.identity())
+              .thenAcceptAsync(led -> decide(waiting, reason, hasJustFailed, led), here.mayBlock());
+    });
   }
 
   private void decide(Rejoining waiting, String reason, boolean hasJustFailed, boolean led) {

@@ -54,11 +54,10 @@ public final class MemberChange {
     }
     return group
         .apply(present, wanted)
-        .thenApply(
-            outcome ->
-                outcome instanceof MembershipOutcome.Changed changed
-                    ? done.apply(changed)
-                    : MembersResponse.of(outcome));
+        .thenApply(outcome ->
+            outcome instanceof MembershipOutcome.Changed changed
+                ? done.apply(changed)
+                : MembersResponse.of(outcome));
   }
 
   public static boolean isFormed(RaftStatus status) {

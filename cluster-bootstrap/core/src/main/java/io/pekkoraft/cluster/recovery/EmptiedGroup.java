@@ -125,11 +125,10 @@ public final class EmptiedGroup {
 
   public List<String> describe() {
     List<String> lines = new ArrayList<>(List.of("group '" + name + "' begins again, empty"));
-    left.forEach(
-        part ->
-            lines.add(
-                "  %s has entries to %d, which are not used"
-                    .formatted(part.id(), part.newest().index())));
+    left.forEach(part ->
+        lines.add(
+            "  %s has entries to %d, which are not used"
+                .formatted(part.id(), part.newest().index())));
     lines.add("  lost: its whole history");
     return lines;
   }

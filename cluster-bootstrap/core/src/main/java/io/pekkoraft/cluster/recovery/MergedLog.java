@@ -211,10 +211,9 @@ final class MergedLog {
 
   private boolean isDisputed(long index, long hash) {
     return commands(parts)
-        .anyMatch(
-            entry ->
-                (entry.index() == index && entry.hash() != hash)
-                    || (entry.index() == index + 1 && entry.previousHash() != hash));
+        .anyMatch(entry ->
+            (entry.index() == index && entry.hash() != hash)
+                || (entry.index() == index + 1 && entry.previousHash() != hash));
   }
 
   private Part part(@Nullable Base base, List<LogEntry> run) {

@@ -121,11 +121,10 @@ final class FormingCodec {
   private static <T> void writeByGroup(
       Output output, Map<String, T> all, BiConsumer<Output, T> writer) {
     Fields.writeCount(output, "groups", all.size(), MAX_GROUPS);
-    all.forEach(
-        (group, value) -> {
-          Fields.writeName(output, group);
-          writer.accept(output, value);
-        });
+    all.forEach((group, value) -> {
+      Fields.writeName(output, group);
+      writer.accept(output, value);
+    });
   }
 
   private static <T> Map<String, T> readByGroup(Input input, Function<Input, T> reader) {

@@ -91,11 +91,10 @@ public final class RemoteAdmin implements Extension {
     ActorRef<AdminMessage> unused =
         Transport.of(system)
             .start(
-                Behaviors.receiveMessage(
-                    sent -> {
-                      onMessage(sent);
-                      return Behaviors.same();
-                    }),
+                Behaviors.receiveMessage(sent -> {
+                  onMessage(sent);
+                  return Behaviors.same();
+                }),
                 NAME,
                 DispatcherSelector.fromConfig(DISPATCHER),
                 AdminMessage.class,
@@ -218,14 +217,13 @@ public final class RemoteAdmin implements Extension {
     }
     return group
         .giveUpEffect(asked.giveUp(), asked.timeout())
-        .thenApply(
-            outcome -> {
-              if (!outcome.isAnswered()) {
-                return new RemoteAnswer.Effects(group.waitingEffects(), Refusal.describe(outcome));
-              }
-              LOG.info("{}: an operator has given up the effect {}", asked.group(), asked.giveUp());
-              return new RemoteAnswer.Effects(group.waitingEffects(), "");
-            });
+        .thenApply(outcome -> {
+          if (!outcome.isAnswered()) {
+            return new RemoteAnswer.Effects(group.waitingEffects(), Refusal.describe(outcome));
+          }
+          LOG.info("{}: an operator has given up the effect {}", asked.group(), asked.giveUp());
+          return new RemoteAnswer.Effects(group.waitingEffects(), "");
+        });
   }
 
   private static RaftGroup group(Map<String, ? extends RaftGroup> groups, String name) {

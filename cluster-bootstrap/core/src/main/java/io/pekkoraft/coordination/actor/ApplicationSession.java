@@ -53,11 +53,10 @@ public final class ApplicationSession implements Session {
     lastCall =
         lastCall
             .thenRunAsync(callback, completions.executor())
-            .exceptionally(
-                thrown -> {
-                  LOG.error("a callback of the session threw", thrown);
-                  return null;
-                });
+            .exceptionally(thrown -> {
+              LOG.error("a callback of the session threw", thrown);
+              return null;
+            });
   }
 
   @Override
@@ -136,19 +135,18 @@ public final class ApplicationSession implements Session {
      * without running the singleton.
      */
     private void callOrGiveBack(long token, Runnable callback) {
-      call(
-          () -> {
-            boolean returned = false;
-            try {
-              callback.run();
-              returned = true;
-            } finally {
-              if (!returned) {
-                direct.withdraw(name);
-                direct.released(name, token);
-              }
-            }
-          });
+      call(() -> {
+        boolean returned = false;
+        try {
+          callback.run();
+          returned = true;
+        } finally {
+          if (!returned) {
+            direct.withdraw(name);
+            direct.released(name, token);
+          }
+        }
+      });
     }
 
     @Override

@@ -86,12 +86,11 @@ final class CoordinatorActor extends AbstractBehavior<Object> {
       CoordinationTable table,
       String address) {
     Behavior<Object> behavior =
-        Behaviors.withTimers(
-            timers -> {
-              timers.startTimerWithFixedDelay(Tick.TICK, settings.pingInterval());
-              return Behaviors.setup(
-                  context -> new CoordinatorActor(context, settings, group, table, address));
-            });
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(Tick.TICK, settings.pingInterval());
+          return Behaviors.setup(
+              context -> new CoordinatorActor(context, settings, group, table, address));
+        });
     // Restart on failure, so that a bug cannot leave a leader that grants no leases.
     ActorRef<Object> unused =
         Transport.of(system)

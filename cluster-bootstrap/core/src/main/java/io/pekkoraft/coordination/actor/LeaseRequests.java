@@ -139,30 +139,28 @@ final class LeaseRequests {
         holding.forget(entry.getKey());
       }
     }
-    releasing.removeIf(
-        release -> {
-          boolean gone = isGone(release);
-          boolean over = nowNanos - release.deadlineNanos() >= 0;
-          if (gone || over) {
-            notifications.add(() -> release.result().complete(gone));
-          }
-          return gone || over;
-        });
+    releasing.removeIf(release -> {
+      boolean gone = isGone(release);
+      boolean over = nowNanos - release.deadlineNanos() >= 0;
+      if (gone || over) {
+        notifications.add(() -> release.result().complete(gone));
+      }
+      return gone || over;
+    });
   }
 
   private static void expire(
       Asking asked, long nowNanos, String reason, List<Runnable> notifications) {
     asked
         .waiters()
-        .removeIf(
-            waiter -> {
-              boolean over = nowNanos - waiter.deadlineNanos() >= 0;
-              if (over) {
-                String why = reason.isEmpty() ? "no decision in time" : reason;
-                notifications.add(() -> waiter.result().complete(new Acquired.Unknown(why)));
-              }
-              return over;
-            });
+        .removeIf(waiter -> {
+          boolean over = nowNanos - waiter.deadlineNanos() >= 0;
+          if (over) {
+            String why = reason.isEmpty() ? "no decision in time" : reason;
+            notifications.add(() -> waiter.result().complete(new Acquired.Unknown(why)));
+          }
+          return over;
+        });
   }
 
   private boolean isGone(Releasing release) {

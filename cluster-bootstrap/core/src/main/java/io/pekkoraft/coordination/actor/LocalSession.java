@@ -294,14 +294,13 @@ final class LocalSession implements Session {
     events.forEach(event -> tell(event, tell));
     leases.settle(nowNanos, reason(), tell);
     boolean empty = holding.hasHandedOverAll();
-    leaving.removeIf(
-        one -> {
-          boolean done = empty || nowNanos - one.deadlineNanos() >= 0;
-          if (done) {
-            tell.add(() -> one.result().complete(null));
-          }
-          return done;
-        });
+    leaving.removeIf(one -> {
+      boolean done = empty || nowNanos - one.deadlineNanos() >= 0;
+      if (done) {
+        tell.add(() -> one.result().complete(null));
+      }
+      return done;
+    });
     return tell;
   }
 

@@ -95,10 +95,9 @@ final class SessionActor extends AbstractBehavior<Object> {
       CoordinationSettings settings,
       MemberLookup members) {
     Runnable end = Termination.atLatest(system, () -> tell(session.end()));
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new SessionActor(context, timers, session, settings, members, end)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new SessionActor(context, timers, session, settings, members, end)));
   }
 
   @Override

@@ -169,18 +169,16 @@ final class ActorCheck {
 
   /** Warns of new children that are not gated. Call this periodically. */
   void tick() {
-    parents.forEach(
-        (parent, advice) -> {
-          List<ActorRef> children = LocalWork.namedChildren(parent);
-          if (!children.isEmpty() || parent.isTerminated()) {
-            parents.remove(parent);
-          }
-          for (ActorRef child : children) {
-            if (!gated.contains(child) && !child.isTerminated()) {
-              LOG.warn(
-                  "{} does not pause when this node loses its lease. {}", child.path(), advice);
-            }
-          }
-        });
+    parents.forEach((parent, advice) -> {
+      List<ActorRef> children = LocalWork.namedChildren(parent);
+      if (!children.isEmpty() || parent.isTerminated()) {
+        parents.remove(parent);
+      }
+      for (ActorRef child : children) {
+        if (!gated.contains(child) && !child.isTerminated()) {
+          LOG.warn("{} does not pause when this node loses its lease. {}", child.path(), advice);
+        }
+      }
+    });
   }
 }

@@ -116,16 +116,15 @@ final class AgentActor extends AbstractBehavior<Object> {
               members.onAnswer(answer, unanswered < MAX_UNANSWERED ? leader : "");
               return this;
             })
-        .onAnyMessage(
-            event -> {
-              cluster.onEvent(event, agent);
-              if (agent.state() == NodeAgent.State.ENDED) {
-                // The gate must let the stop messages through now, because a downed node can
-                // terminate before the next tick.
-                update(clock.monotonicNanos());
-              }
-              return this;
-            })
+        .onAnyMessage(event -> {
+          cluster.onEvent(event, agent);
+          if (agent.state() == NodeAgent.State.ENDED) {
+            // The gate must let the stop messages through now, because a downed node can
+            // terminate before the next tick.
+            update(clock.monotonicNanos());
+          }
+          return this;
+        })
         .onSignal(
             PostStop.class,
             stopped -> {

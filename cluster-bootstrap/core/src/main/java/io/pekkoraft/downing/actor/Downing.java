@@ -157,11 +157,10 @@ public final class Downing {
       Behavior<Object> behavior,
       Predicate<DowningEnvelope> isAccepted) {
     Behavior<Object> ticking =
-        Behaviors.withTimers(
-            timers -> {
-              timers.startTimerWithFixedDelay(Tick.TICK, settings.interval());
-              return behavior;
-            });
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(Tick.TICK, settings.interval());
+          return behavior;
+        });
     return Transport.of(system)
         .start(
             Behaviors.supervise(ticking).onFailure(SupervisorStrategy.resume()),

@@ -249,18 +249,17 @@ final class Gate implements Extension {
    */
   synchronized void answerLeases(boolean toSingletons, boolean toShards, long nowNanos) {
     new HashMap<>(wanted)
-        .forEach(
-            (name, request) -> {
-              boolean granted = names.isOfManager(name) ? toSingletons : toShards;
-              if (granted) {
-                held.put(name, request.onLost());
-                onGranted(name);
-              }
-              if (granted || nowNanos - request.deadlineNanos() >= 0) {
-                wanted.remove(name);
-                request.answer().complete(granted);
-              }
-            });
+        .forEach((name, request) -> {
+          boolean granted = names.isOfManager(name) ? toSingletons : toShards;
+          if (granted) {
+            held.put(name, request.onLost());
+            onGranted(name);
+          }
+          if (granted || nowNanos - request.deadlineNanos() >= 0) {
+            wanted.remove(name);
+            request.answer().complete(granted);
+          }
+        });
   }
 
   private void onGranted(String lease) {

@@ -40,9 +40,8 @@ final class LocalWork {
   boolean hasEntities() {
     return gated.stream()
         .map(actor -> actor.path().toStringWithoutAddress())
-        .anyMatch(
-            path ->
-                path.startsWith(sharding) && !path.endsWith("Coordinator/singleton/coordinator"));
+        .anyMatch(path ->
+            path.startsWith(sharding) && !path.endsWith("Coordinator/singleton/coordinator"));
   }
 
   boolean hasSingletons() {

@@ -73,21 +73,20 @@ final class OrderlyStop {
     Map<ActorRef, List<ActorRef>> byParent =
         actors.stream()
             .collect(Collectors.groupingBy(actor -> ((InternalActorRef) actor).getParent()));
-    byParent.forEach(
-        (parent, children) -> {
-          Runnable shard = toldAtOnce.remove(names.ofShard(parent.path()));
-          if (shard != null || singletons.contains(names.ofManager(parent.path()))) {
-            remaining.addAll(children);
-          }
-          if (shard != null && !handsOff) {
-            replaced.addAll(children);
-            shard.run();
-            kill(children);
-          } else if (shard != null) {
-            shards.add(shard);
-            handOff(parent);
-          }
-        });
+    byParent.forEach((parent, children) -> {
+      Runnable shard = toldAtOnce.remove(names.ofShard(parent.path()));
+      if (shard != null || singletons.contains(names.ofManager(parent.path()))) {
+        remaining.addAll(children);
+      }
+      if (shard != null && !handsOff) {
+        replaced.addAll(children);
+        shard.run();
+        kill(children);
+      } else if (shard != null) {
+        shards.add(shard);
+        handOff(parent);
+      }
+    });
     remaining.retainAll(actors);
     toldAtOnce.values().forEach(Runnable::run);
   }

@@ -172,10 +172,9 @@ final class PekkoCluster implements ClusterMembership {
   public boolean hasStayingMember() {
     return hadStayingMember
         || members.values().stream()
-            .anyMatch(
-                one ->
-                    one.status().equals(MemberStatus.up())
-                        && !one.address().equals(cluster.selfAddress()));
+            .anyMatch(one ->
+                one.status().equals(MemberStatus.up())
+                    && !one.address().equals(cluster.selfAddress()));
   }
 
   @Override

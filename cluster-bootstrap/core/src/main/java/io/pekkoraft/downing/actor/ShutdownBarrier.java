@@ -157,10 +157,9 @@ final class ShutdownBarrier {
     return cluster
         .state()
         .members()
-        .exists(
-            node ->
-                node.status().equals(MemberStatus.up())
-                    && !node.address().equals(cluster.selfAddress()));
+        .exists(node ->
+            node.status().equals(MemberStatus.up())
+                && !node.address().equals(cluster.selfAddress()));
   }
 
   private static boolean isPresent(Member node) {

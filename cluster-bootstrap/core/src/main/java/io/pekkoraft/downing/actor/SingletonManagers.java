@@ -34,11 +34,10 @@ final class SingletonManagers {
         .flatMap(guardian -> LocalWork.namedChildren(guardian).stream())
         .flatMap(top -> Stream.concat(Stream.of(top), LocalWork.namedChildren(top).stream()))
         .filter(actor -> LocalWork.className(actor).equals(ChosenMailbox.MANAGER))
-        .forEach(
-            manager -> {
-              manager.tell(new FSM.SubscribeTransitionCallBack(replyTo), replyTo);
-              manager.tell(new FSM.UnsubscribeTransitionCallBack(replyTo), replyTo);
-            });
+        .forEach(manager -> {
+          manager.tell(new FSM.SubscribeTransitionCallBack(replyTo), replyTo);
+          manager.tell(new FSM.UnsubscribeTransitionCallBack(replyTo), replyTo);
+        });
   }
 
   /** Returns true if the message is the answer of a manager that has given its singleton up. */

@@ -52,22 +52,21 @@ final class Recipes {
   private record Numbered(ActorRef<String> replyTo, String text) implements Message {}
 
   static Behavior<Message> invoices(RaftCounter numbers) {
-    return Behaviors.receive(
-        (context, message) -> {
-          if (message instanceof NextInvoice next) {
-            context.pipeToSelf(
-                numbers.add(1),
-                (outcome, error) ->
-                    new Numbered(
-                        next.replyTo(),
-                        error == null && outcome.isAnswered()
-                            ? "invoice " + outcome.answer()
-                            : "no number, please try again"));
-          } else if (message instanceof Numbered numbered) {
-            numbered.replyTo().tell(numbered.text());
-          }
-          return Behaviors.same();
-        });
+    return Behaviors.receive((context, message) -> {
+      if (message instanceof NextInvoice next) {
+        context.pipeToSelf(
+            numbers.add(1),
+            (outcome, error) ->
+                new Numbered(
+                    next.replyTo(),
+                    error == null && outcome.isAnswered()
+                        ? "invoice " + outcome.answer()
+                        : "no number, please try again"));
+      } else if (message instanceof Numbered numbered) {
+        numbered.replyTo().tell(numbered.text());
+      }
+      return Behaviors.same();
+    });
   }
 
   // docs: end
@@ -118,17 +117,15 @@ final class Recipes {
   }
 
   static Behavior<GroupEvent> leaderReporter(RaftGroup member, ActorRef<String> log) {
-    return Behaviors.setup(
-        context -> {
-          member.subscribe(context.getSelf());
-          return Behaviors.receiveMessage(
-              event -> {
-                if (event instanceof GroupEvent.LeaderChanged changed && changed.leader() != null) {
-                  log.tell("The leader is " + changed.leader());
-                }
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      member.subscribe(context.getSelf());
+      return Behaviors.receiveMessage(event -> {
+        if (event instanceof GroupEvent.LeaderChanged changed && changed.leader() != null) {
+          log.tell("The leader is " + changed.leader());
+        }
+        return Behaviors.same();
+      });
+    });
   }
 
   static CompletionStage<Done> reportMembers(

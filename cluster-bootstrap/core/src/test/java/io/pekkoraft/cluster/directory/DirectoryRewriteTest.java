@@ -132,11 +132,9 @@ class DirectoryRewriteTest {
           assertThatThrownBy(() -> rewrite.replace(into -> {})).hasMessageContaining("wait until");
           throw new IOException("interrupted");
         };
-    assertThatThrownBy(
-            () ->
-                rewrite.replace(
-                    into ->
-                        DirectoryRewrite.write(into, "shop", NodeId.of("a"), () -> 1, interrupted)))
+    assertThatThrownBy(() ->
+            rewrite.replace(
+                into -> DirectoryRewrite.write(into, "shop", NodeId.of("a"), () -> 1, interrupted)))
         .isInstanceOf(IOException.class);
 
     rewrite.replace(into -> writeWith(into, "new"));

@@ -20,13 +20,12 @@ final class BillingJob {
 
   CompletionStage<String> run() {
     return lock.withLock(this::billOpenOrders)
-        .thenApply(
-            outcome -> {
-              if (outcome.isAnswered()) {
-                return "Billed " + outcome.answer() + " orders";
-              }
-              return outcome.mayBeDone() ? "Lost the lock while billing" : "Did not get the lock";
-            });
+        .thenApply(outcome -> {
+          if (outcome.isAnswered()) {
+            return "Billed " + outcome.answer() + " orders";
+          }
+          return outcome.mayBeDone() ? "Lost the lock while billing" : "Did not get the lock";
+        });
   }
 
   CompletionStage<Integer> billOpenOrders(RaftHolding holding) {

@@ -62,11 +62,10 @@ class ByteCounterTest {
         counter
             .whenReady()
             .thenCompose(ready -> counter.propose(ByteCounter.encode(5), Duration.ofSeconds(5)))
-            .thenApply(
-                outcome ->
-                    outcome instanceof Outcome.Committed committed
-                        ? "The count is " + ByteCounter.decode(committed.result())
-                        : "No result: " + outcome);
+            .thenApply(outcome ->
+                outcome instanceof Outcome.Committed committed
+                    ? "The count is " + ByteCounter.decode(committed.result())
+                    : "No result: " + outcome);
     // docs: end
     return report;
   }
@@ -75,11 +74,10 @@ class ByteCounterTest {
     CompletionStage<String> report =
         counter
             .read(new byte[0], ReadConsistency.linearizable(), Duration.ofSeconds(5))
-            .thenApply(
-                outcome ->
-                    outcome instanceof ReadOutcome.Answered answered
-                        ? "The count is " + ByteCounter.decode(answered.answer())
-                        : "No answer: " + outcome);
+            .thenApply(outcome ->
+                outcome instanceof ReadOutcome.Answered answered
+                    ? "The count is " + ByteCounter.decode(answered.answer())
+                    : "No answer: " + outcome);
     return report;
   }
 

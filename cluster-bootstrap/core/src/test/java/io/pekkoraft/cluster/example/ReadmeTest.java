@@ -93,12 +93,10 @@ class ReadmeTest {
     List<CompletionStage<Long>> counts = new ArrayList<>();
     List<CompletionStage<Long>> numbers = new ArrayList<>();
     ApplicationTestKit kit =
-        ApplicationTestKit.of(
-            system -> {
-              counts.add(PekkoRaft.get(system).start(COUNTER).ask(1L));
-              numbers.add(
-                  startAndTakeNumber(system, table).thenApply(InvoiceNumbers.Issued::number));
-            });
+        ApplicationTestKit.of(system -> {
+          counts.add(PekkoRaft.get(system).start(COUNTER).ask(1L));
+          numbers.add(startAndTakeNumber(system, table).thenApply(InvoiceNumbers.Issued::number));
+        });
     try (ApplicationCluster cluster = kit.config(CONFIG).start()) {
       for (List<CompletionStage<Long>> replies : List.of(counts, numbers)) {
         assertThat(replies.stream().map(reply -> cluster.await("a reply", LIMIT, reply)))

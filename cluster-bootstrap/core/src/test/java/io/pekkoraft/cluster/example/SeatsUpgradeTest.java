@@ -105,23 +105,19 @@ class SeatsUpgradeTest {
 
   @Test
   void a_refusal_that_differs_from_a_reply_is_shown_with_its_reason() {
-    assertThatThrownBy(
-            () ->
-                upgradeTo(
-                    (state, book) -> {
-                      throw new IllegalArgumentException("sold out");
-                    }))
+    assertThatThrownBy(() ->
+            upgradeTo((state, book) -> {
+              throw new IllegalArgumentException("sold out");
+            }))
         .hasMessageContainingAll(" 1\n", "IllegalArgumentException: sold out");
   }
 
   @Test
   void a_command_that_stops_a_member_is_named() {
-    assertThatThrownBy(
-            () ->
-                upgradeTo(
-                    (state, book) -> {
-                      throw new NoClassDefFoundError();
-                    }))
+    assertThatThrownBy(() ->
+            upgradeTo((state, book) -> {
+              throw new NoClassDefFoundError();
+            }))
         .hasMessageContaining("command Book[guest=ann]: java.lang.NoClassDefFoundError");
   }
 

@@ -43,13 +43,12 @@ final class Shared {
     return shared
         .counter("invoices")
         .add(1)
-        .thenApply(
-            outcome -> {
-              if (outcome.isAnswered()) {
-                return "Invoice " + outcome.answer();
-              }
-              return outcome.mayBeDone() ? "A number may have been used up" : "Nothing happened";
-            });
+        .thenApply(outcome -> {
+          if (outcome.isAnswered()) {
+            return "Invoice " + outcome.answer();
+          }
+          return outcome.mayBeDone() ? "A number may have been used up" : "Nothing happened";
+        });
   }
 
   // docs: end
@@ -119,12 +118,11 @@ final class Shared {
   static CompletionStage<Runnable> follow(RaftMap<String> services, Map<String, String> hosts) {
     return services
         .entries("mail/")
-        .thenApply(
-            read -> {
-              RaftMap.Entries<String> found = read.answer();
-              found.entries().forEach(entry -> hosts.put(entry.key(), entry.value()));
-              return services.watch("mail/", found.epoch(), found.revision(), new Hosts(hosts));
-            });
+        .thenApply(read -> {
+          RaftMap.Entries<String> found = read.answer();
+          found.entries().forEach(entry -> hosts.put(entry.key(), entry.value()));
+          return services.watch("mail/", found.epoch(), found.revision(), new Hosts(hosts));
+        });
   }
 
   record Hosts(Map<String, String> hosts) implements RaftMap.Watcher<String> {
@@ -145,22 +143,21 @@ final class Shared {
     return shared
         .lock("cleanup")
         .tryAcquire()
-        .thenApply(
-            outcome -> {
-              if (!outcome.isAnswered()) {
-                return "The request failed: " + outcome;
-              }
-              Optional<RaftHolding> holding = outcome.answer();
-              if (holding.isEmpty()) {
-                return "Somebody else is cleaning up";
-              }
-              try {
-                cleanUp.accept(holding.get().token());
-                return "Cleaned up";
-              } finally {
-                holding.get().release();
-              }
-            });
+        .thenApply(outcome -> {
+          if (!outcome.isAnswered()) {
+            return "The request failed: " + outcome;
+          }
+          Optional<RaftHolding> holding = outcome.answer();
+          if (holding.isEmpty()) {
+            return "Somebody else is cleaning up";
+          }
+          try {
+            cleanUp.accept(holding.get().token());
+            return "Cleaned up";
+          } finally {
+            holding.get().release();
+          }
+        });
   }
 
   /** Uses the lock from code that blocks. */

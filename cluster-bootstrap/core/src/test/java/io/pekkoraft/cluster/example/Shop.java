@@ -35,11 +35,10 @@ final class Shop {
             .withTimeout(Duration.ofSeconds(3))
             .ask(1L)
             .thenApply(count -> "The count is " + count)
-            .exceptionally(
-                thrown ->
-                    thrown.getCause() instanceof RaftRequestException e && !e.mayBeDone()
-                        ? "Not counted, so it is safe to send it again"
-                        : "Perhaps counted");
+            .exceptionally(thrown ->
+                thrown.getCause() instanceof RaftRequestException e && !e.mayBeDone()
+                    ? "Not counted, so it is safe to send it again"
+                    : "Perhaps counted");
     return report;
   }
 
@@ -59,12 +58,11 @@ final class Shop {
     Runnable unsubscribe =
         counter
             .member()
-            .subscribe(
-                event -> {
-                  if (event instanceof GroupEvent.LeaderChanged changed) {
-                    log.accept("The leader is " + changed.leader()); // null if none is known
-                  }
-                });
+            .subscribe(event -> {
+              if (event instanceof GroupEvent.LeaderChanged changed) {
+                log.accept("The leader is " + changed.leader()); // null if none is known
+              }
+            });
     return unsubscribe;
   }
 

@@ -26,14 +26,13 @@ class SimulatedWorkerTest {
 
   private void acquire(ActorSystem<?> system, RaftLock lock) {
     lock.acquire(Duration.ofSeconds(30))
-        .thenAccept(
-            outcome -> {
-              if (outcome.isAnswered()) {
-                work(system, lock, outcome.answer());
-              } else {
-                later(system, () -> acquire(system, lock));
-              }
-            });
+        .thenAccept(outcome -> {
+          if (outcome.isAnswered()) {
+            work(system, lock, outcome.answer());
+          } else {
+            later(system, () -> acquire(system, lock));
+          }
+        });
   }
 
   private void work(ActorSystem<?> system, RaftLock lock, RaftHolding holding) {

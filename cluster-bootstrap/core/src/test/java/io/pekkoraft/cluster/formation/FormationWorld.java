@@ -145,12 +145,11 @@ record FormationWorld(
     return new Permission(
         new Configuration(
             founders.stream()
-                .map(
-                    node ->
-                        new Member(
-                            node.id,
-                            node.identity().incarnation(),
-                            Objects.requireNonNull(LIST.address(node.id))))
+                .map(node ->
+                    new Member(
+                        node.id,
+                        node.identity().incarnation(),
+                        Objects.requireNonNull(LIST.address(node.id))))
                 .toList()));
   }
 
@@ -219,13 +218,12 @@ record FormationWorld(
             started,
             started.with(
                 Fact.IS_PERMITTED, permission != null && permission.isFor(node.identity())))
-        .flatMap(
-            facts ->
-                Stream.of(
-                    facts,
-                    facts
-                        .with(Fact.HAS_ASKED, true)
-                        .with(Fact.WAS_TOLD, rules.reaches && !runningGroups().isEmpty())))
+        .flatMap(facts ->
+            Stream.of(
+                facts,
+                facts
+                    .with(Fact.HAS_ASKED, true)
+                    .with(Fact.WAS_TOLD, rules.reaches && !runningGroups().isEmpty())))
         .anyMatch(facts -> StartRule.decide(facts) == Start.FORM);
   }
 

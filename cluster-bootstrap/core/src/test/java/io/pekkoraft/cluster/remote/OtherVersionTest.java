@@ -70,15 +70,14 @@ class OtherVersionTest {
     var unused =
         Transport.of(another)
             .start(
-                Behaviors.<AdminMessage>receiveMessage(
-                    sent -> {
-                      if (sent.isAnswer()) {
-                        answered.complete(sent);
-                      } else {
-                        tell(sent.number(), true);
-                      }
-                      return Behaviors.same();
-                    }),
+                Behaviors.<AdminMessage>receiveMessage(sent -> {
+                  if (sent.isAnswer()) {
+                    answered.complete(sent);
+                  } else {
+                    tell(sent.number(), true);
+                  }
+                  return Behaviors.same();
+                }),
                 RemoteAdmin.NAME,
                 Props.empty(),
                 AdminMessage.class,

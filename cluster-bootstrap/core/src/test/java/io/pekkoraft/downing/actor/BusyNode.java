@@ -79,37 +79,33 @@ final class BusyNode {
   }
 
   private static Behavior<Void> classicManager(ActorSystem<?> system) {
-    return Behaviors.setup(
-        context -> {
-          Adapter.actorOf(
-              context,
-              ClusterSingletonManager.props(
-                  Adapter.props(BusyNode::inFuture),
-                  "stop",
-                  ClusterSingletonManagerSettings.create(system.classicSystem())),
-              "manager");
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      Adapter.actorOf(
+          context,
+          ClusterSingletonManager.props(
+              Adapter.props(BusyNode::inFuture),
+              "stop",
+              ClusterSingletonManagerSettings.create(system.classicSystem())),
+          "manager");
+      return Behaviors.empty();
+    });
   }
 
   private static Behavior<String> inHandler() {
-    return Behaviors.setup(
-        context -> {
-          context.getSelf().tell("run");
-          return Behaviors.receiveMessage(
-              any -> {
-                runBatch();
-                return Behaviors.same();
-              });
-        });
+    return Behaviors.setup(context -> {
+      context.getSelf().tell("run");
+      return Behaviors.receiveMessage(any -> {
+        runBatch();
+        return Behaviors.same();
+      });
+    });
   }
 
   private static Behavior<String> inFuture() {
-    return Behaviors.setup(
-        context -> {
-          var unused = CompletableFuture.runAsync(BusyNode::runBatch);
-          return Behaviors.ignore();
-        });
+    return Behaviors.setup(context -> {
+      var unused = CompletableFuture.runAsync(BusyNode::runBatch);
+      return Behaviors.ignore();
+    });
   }
 
   private static void runBatch() {

@@ -38,13 +38,12 @@ class DownedOrderIT {
   private final Queue<String> handled = new ConcurrentLinkedQueue<>();
 
   private Behavior<String> busy() {
-    return Behaviors.receive(
-        (context, message) -> {
-          manager.complete(Adapter.toClassic(context).parent());
-          released.join();
-          handled.add(message);
-          return message.equals("stop") ? Behaviors.stopped() : Behaviors.same();
-        });
+    return Behaviors.receive((context, message) -> {
+      manager.complete(Adapter.toClassic(context).parent());
+      released.join();
+      handled.add(message);
+      return message.equals("stop") ? Behaviors.stopped() : Behaviors.same();
+    });
   }
 
   @Test

@@ -58,14 +58,12 @@ class GateTest {
     @Override
     public Receive createReceive() {
       return receiveBuilder()
-          .matchAny(
-              first -> {
-                stash();
-                unstashAll();
-                getContext()
-                    .become(
-                        receiveBuilder().matchAny(any -> getSender().tell(any, getSelf())).build());
-              })
+          .matchAny(first -> {
+            stash();
+            unstashAll();
+            getContext()
+                .become(receiveBuilder().matchAny(any -> getSender().tell(any, getSelf())).build());
+          })
           .build();
     }
   }
@@ -242,11 +240,10 @@ class GateTest {
     assertThat(refusals.await(1, TimeUnit.MINUTES)).isTrue();
 
     open = true;
-    probe.awaitAssert(
-        () -> {
-          gate.update(State.RUNNING, System.nanoTime());
-          return probe.expectMessage(Duration.ofMillis(50), "waited");
-        });
+    probe.awaitAssert(() -> {
+      gate.update(State.RUNNING, System.nanoTime());
+      return probe.expectMessage(Duration.ofMillis(50), "waited");
+    });
   }
 
   @Test
@@ -254,14 +251,12 @@ class GateTest {
     var probe = kit.createTestProbe();
     CountDownLatch mayReturn = new CountDownLatch(1);
     Props busy =
-        Adapter.props(
-            () ->
-                Behaviors.receiveMessage(
-                    any -> {
-                      probe.ref().tell(any);
-                      mayReturn.await();
-                      return Behaviors.same();
-                    }));
+        Adapter.props(() ->
+            Behaviors.receiveMessage(any -> {
+              probe.ref().tell(any);
+              mayReturn.await();
+              return Behaviors.same();
+            }));
     open = true;
     ActorRef entity = child(shard(), "entity", busy.withMailbox(MAILBOX));
     entity.tell("work", ActorRef.noSender());
@@ -282,14 +277,12 @@ class GateTest {
     var children = kit.<org.apache.pekko.actor.typed.ActorRef<Object>>createTestProbe();
     CountDownLatch mayReturn = new CountDownLatch(1);
     Props busy =
-        Adapter.props(
-            () ->
-                Behaviors.receive(
-                    (context, any) -> {
-                      children.ref().tell(context.spawnAnonymous(Behaviors.ignore()));
-                      mayReturn.await();
-                      return Behaviors.same();
-                    }));
+        Adapter.props(() ->
+            Behaviors.receive((context, any) -> {
+              children.ref().tell(context.spawnAnonymous(Behaviors.ignore()));
+              mayReturn.await();
+              return Behaviors.same();
+            }));
     open = true;
     child(shard(), "entity", busy.withMailbox(MAILBOX)).tell("work", ActorRef.noSender());
     var child = children.receiveMessage(Duration.ofSeconds(20));

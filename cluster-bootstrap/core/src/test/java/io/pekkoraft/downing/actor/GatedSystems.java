@@ -185,37 +185,35 @@ final class GatedSystems implements AutoCloseable {
    * off.
    */
   private Behavior<String> recording(String name, int node) {
-    return Behaviors.withTimers(
-        timers -> {
-          int instance = counter.incrementAndGet();
-          nodeOfInstance.put(instance, node);
-          timers.startTimerWithFixedDelay("0", Duration.ofMillis(20));
-          return Behaviors.receive(String.class)
-              .onMessageEquals(
-                  STOP,
-                  () -> {
-                    withStopMessage.add(name);
-                    return Behaviors.stopped();
-                  })
-              .onAnyMessage(
-                  question -> {
-                    if (question.startsWith("+")) {
-                      withOwnMailbox.add(name);
-                    }
-                    if (newestInstance.merge(name, instance, Math::max) != instance) {
-                      overlaps.add(name + " on node " + node);
-                    }
-                    answered.merge(name, Integer.valueOf(question), Math::max);
-                    return Behaviors.same();
-                  })
-              .onSignal(
-                  PostStop.class,
-                  stopped -> {
-                    nodeOfInstance.remove(instance);
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.withTimers(timers -> {
+      int instance = counter.incrementAndGet();
+      nodeOfInstance.put(instance, node);
+      timers.startTimerWithFixedDelay("0", Duration.ofMillis(20));
+      return Behaviors.receive(String.class)
+          .onMessageEquals(
+              STOP,
+              () -> {
+                withStopMessage.add(name);
+                return Behaviors.stopped();
+              })
+          .onAnyMessage(question -> {
+            if (question.startsWith("+")) {
+              withOwnMailbox.add(name);
+            }
+            if (newestInstance.merge(name, instance, Math::max) != instance) {
+              overlaps.add(name + " on node " + node);
+            }
+            answered.merge(name, Integer.valueOf(question), Math::max);
+            return Behaviors.same();
+          })
+          .onSignal(
+              PostStop.class,
+              stopped -> {
+                nodeOfInstance.remove(instance);
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 
   ActorSystem<Void> get(int node) {

@@ -18,9 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class PausedEntityTest {
   @Test
   void pausing_an_entity_at_the_gate_preserves_pekkos_guarantees_for_actors() {
-    RandomPauses.check(
-        (cluster, name, behavior, props) ->
-            cluster.on("a", system -> start(system, name, behavior, props)));
+    RandomPauses.check((cluster, name, behavior, props) ->
+        cluster.on("a", system -> start(system, name, behavior, props)));
   }
 
   private static RandomPauses.Pausable start(

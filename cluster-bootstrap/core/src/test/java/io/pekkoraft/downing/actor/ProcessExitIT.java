@@ -30,12 +30,11 @@ class ProcessExitIT {
     public static void main(String[] args) throws InterruptedException {
       CountDownLatch blocks = new CountDownLatch(1);
       Behavior<Void> stuck =
-          Behaviors.setup(
-              context -> {
-                blocks.countDown();
-                new CountDownLatch(1).await();
-                return Behaviors.empty();
-              });
+          Behaviors.setup(context -> {
+            blocks.countDown();
+            new CountDownLatch(1).await();
+            return Behaviors.empty();
+          });
       ActorSystem<Void> system =
           ActorSystem.create(
               stuck,

@@ -84,17 +84,13 @@ class SettingsFromCodeIT {
     nodes.startAll(1, INCLUDE + nodes.members(0) + SETTINGS);
     system = (ExtendedActorSystem) nodes.get(0).classicSystem();
     Props listener =
-        Adapter.props(
-            () ->
-                Behaviors.<Logging.Error>receiveMessage(
-                    error -> {
-                      for (Throwable cause = error.cause();
-                          cause != null;
-                          cause = cause.getCause()) {
-                        errors.add(cause.toString());
-                      }
-                      return Behaviors.same();
-                    }));
+        Adapter.props(() ->
+            Behaviors.<Logging.Error>receiveMessage(error -> {
+              for (Throwable cause = error.cause(); cause != null; cause = cause.getCause()) {
+                errors.add(cause.toString());
+              }
+              return Behaviors.same();
+            }));
     system.eventStream().subscribe(system.systemActorOf(listener, "errors"), Logging.Error.class);
   }
 
@@ -216,13 +212,11 @@ class SettingsFromCodeIT {
   }
 
   private Props counted(String name) {
-    return Adapter.props(
-        () ->
-            Behaviors.setup(
-                context -> {
-                  starts.merge(name, 1, Integer::sum);
-                  return Behaviors.ignore();
-                }));
+    return Adapter.props(() ->
+        Behaviors.setup(context -> {
+          starts.merge(name, 1, Integer::sum);
+          return Behaviors.ignore();
+        }));
   }
 
   private static Props supervised(Props child) {

@@ -87,10 +87,9 @@ class SurvivingMinorityIT {
 
       assertThat(IDS)
           .as("entities that run on both remaining nodes")
-          .filteredOn(
-              id ->
-                  handled.contains(new Handled(id, 1, "from 1"))
-                      && handled.contains(new Handled(id, 2, "from 2")))
+          .filteredOn(id ->
+              handled.contains(new Handled(id, 1, "from 1"))
+                  && handled.contains(new Handled(id, 2, "from 2")))
           .isEmpty();
     }
   }
@@ -102,11 +101,10 @@ class SurvivingMinorityIT {
                 Entity.of(
                     KEY,
                     entity ->
-                        Behaviors.<String>receiveMessage(
-                            message -> {
-                              handled.add(new Handled(entity.getEntityId(), node, message));
-                              return Behaviors.same();
-                            })));
+                        Behaviors.<String>receiveMessage(message -> {
+                          handled.add(new Handled(entity.getEntityId(), node, message));
+                          return Behaviors.same();
+                        })));
   }
 
   private static int regions(GatedSystems nodes) {

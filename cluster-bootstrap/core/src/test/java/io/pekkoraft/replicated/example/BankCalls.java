@@ -56,18 +56,17 @@ final class BankCalls {
         bank.withTimeout(Duration.ofSeconds(3))
             .ask(new Deposit("ann", amount))
             .thenApply(balance -> "The balance is " + balance)
-            .exceptionally(
-                thrown -> {
-                  if (thrown.getCause() instanceof RaftRequestException failure) {
-                    var reason = failure.refusal(Bank.Refusal.class);
-                    if (reason.isPresent()) {
-                      return "The bank has refused: " + reason.get();
-                    } else if (!failure.mayBeDone()) {
-                      return "Nothing has changed. " + failure.getMessage();
-                    }
-                  }
-                  return "The deposit may have been made.";
-                });
+            .exceptionally(thrown -> {
+              if (thrown.getCause() instanceof RaftRequestException failure) {
+                var reason = failure.refusal(Bank.Refusal.class);
+                if (reason.isPresent()) {
+                  return "The bank has refused: " + reason.get();
+                } else if (!failure.mayBeDone()) {
+                  return "Nothing has changed. " + failure.getMessage();
+                }
+              }
+              return "The deposit may have been made.";
+            });
     // docs: end
     return report;
   }

@@ -53,10 +53,9 @@ interface DeliveryContract {
   default void the_proxy_keeps_the_classic_sender() {
     SideBySide all = threeNodes();
     all.each(c -> c.host("sender"));
-    all.each(
-        c ->
-            Adapter.toClassic(c.singleton("sender").init(c.youngest()))
-                .tell("sender?", ((ExtendedActorSystem) c.youngest().classicSystem()).guardian()));
+    all.each(c ->
+        Adapter.toClassic(c.singleton("sender").init(c.youngest()))
+            .tell("sender?", ((ExtendedActorSystem) c.youngest().classicSystem()).guardian()));
 
     all.same("sender", "start sender? user");
   }
@@ -65,15 +64,14 @@ interface DeliveryContract {
   default void the_instance_handles_a_message_in_the_trace_of_its_caller() {
     SideBySide all = threeNodes();
     Props props = DispatcherSelector.fromConfig("tracing");
-    all.each(
-        c -> {
-          Subject subject = c.singleton("traced");
-          subject.describe(behavior -> SingletonActor.of(behavior, "traced").withProps(props));
-          c.host("traced");
-          subject.tell(c.oldest(), "traced?");
-          Adapter.toClassic(subject.init(c.oldest()))
-              .tell("traced?", ((ExtendedActorSystem) c.oldest().classicSystem()).guardian());
-        });
+    all.each(c -> {
+      Subject subject = c.singleton("traced");
+      subject.describe(behavior -> SingletonActor.of(behavior, "traced").withProps(props));
+      c.host("traced");
+      subject.tell(c.oldest(), "traced?");
+      Adapter.toClassic(subject.init(c.oldest()))
+          .tell("traced?", ((ExtendedActorSystem) c.oldest().classicSystem()).guardian());
+    });
 
     all.same("traced", "start traced? true traced? true");
   }
@@ -82,26 +80,24 @@ interface DeliveryContract {
   default void
       the_proxy_buffers_the_latest_messages_until_a_node_with_the_role_hosts_the_singleton() {
     SideBySide all = threeNodes();
-    all.each(
-        c -> {
-          String role =
-              Cluster.get(c.youngest()).selfRoles().find(own -> own.startsWith("n")).get();
-          for (int size : List.of(0, 2)) {
-            Subject subject = c.singleton("buffer" + size);
-            subject.configure(settings -> settings.withRole(role).withBufferSize(size));
-            subject.tell(c.oldest(), "a", "b", "c");
-            assertThat(FormCluster.isAlive(c.oldest(), subject.init(c.oldest()))).isTrue();
-            subject.init(c.youngest());
-            c.await(
-                "the proxy works",
-                () -> {
-                  if (size == 0 || subject.history().endsWith("c")) {
-                    subject.tell(c.oldest(), Subject.PING);
-                  }
-                  return subject.pings() > 0;
-                });
-          }
-        });
+    all.each(c -> {
+      String role = Cluster.get(c.youngest()).selfRoles().find(own -> own.startsWith("n")).get();
+      for (int size : List.of(0, 2)) {
+        Subject subject = c.singleton("buffer" + size);
+        subject.configure(settings -> settings.withRole(role).withBufferSize(size));
+        subject.tell(c.oldest(), "a", "b", "c");
+        assertThat(FormCluster.isAlive(c.oldest(), subject.init(c.oldest()))).isTrue();
+        subject.init(c.youngest());
+        c.await(
+            "the proxy works",
+            () -> {
+              if (size == 0 || subject.history().endsWith("c")) {
+                subject.tell(c.oldest(), Subject.PING);
+              }
+              return subject.pings() > 0;
+            });
+      }
+    });
 
     all.same("buffer0", "start");
     all.same("buffer2", "start b c");
@@ -114,22 +110,20 @@ interface DeliveryContract {
   @Test
   default void supervision_applies_and_a_stopped_instance_is_not_restarted() {
     SideBySide all = threeNodes();
-    all.each(
-        c -> {
-          c.singleton("supervised")
-              .describe(
-                  behavior ->
-                      SingletonActor.of(
-                          Behaviors.supervise(behavior)
-                              .onFailure(
-                                  SupervisorStrategy.restartWithBackoff(
-                                      Duration.ofSeconds(1), Duration.ofSeconds(1), 0)),
-                          "supervised"));
-          c.host("supervised", "failed", "stopped");
-          c.singleton("stopped").tell(c.oldest(), "stop", "next");
-          c.singleton("failed").tell(c.oldest(), "fail", "next");
-          c.singleton("supervised").tell(c.oldest(), "fail", "next");
-        });
+    all.each(c -> {
+      c.singleton("supervised")
+          .describe(behavior ->
+              SingletonActor.of(
+                  Behaviors.supervise(behavior)
+                      .onFailure(
+                          SupervisorStrategy.restartWithBackoff(
+                              Duration.ofSeconds(1), Duration.ofSeconds(1), 0)),
+                  "supervised"));
+      c.host("supervised", "failed", "stopped");
+      c.singleton("stopped").tell(c.oldest(), "stop", "next");
+      c.singleton("failed").tell(c.oldest(), "fail", "next");
+      c.singleton("supervised").tell(c.oldest(), "fail", "next");
+    });
 
     all.same("supervised", "start fail start next");
     all.same("failed", "start fail end");
@@ -140,18 +134,16 @@ interface DeliveryContract {
   default void the_dispatcher_and_the_mailbox_of_the_props_apply() {
     SideBySide all = threeNodes();
     Props props = DispatcherSelector.blocking().withMailboxFromConfig("two-places");
-    all.each(
-        c -> {
-          c.singleton("props")
-              .describe(behavior -> SingletonActor.of(behavior, "props").withProps(props));
-          c.singleton("props").tell(c.oldest(), "hold");
-        });
+    all.each(c -> {
+      c.singleton("props")
+          .describe(behavior -> SingletonActor.of(behavior, "props").withProps(props));
+      c.singleton("props").tell(c.oldest(), "hold");
+    });
     all.same("props", "start hold");
-    all.each(
-        c -> {
-          List.of("a", "blocking?", "overflow").forEach(c.singleton("props").instance()::tell);
-          c.singleton("props").release();
-        });
+    all.each(c -> {
+      List.of("a", "blocking?", "overflow").forEach(c.singleton("props").instance()::tell);
+      c.singleton("props").release();
+    });
     all.same("props", "start hold a blocking? true");
     all.each(c -> c.singleton("props").tell(c.oldest(), "b"));
 
@@ -163,20 +155,19 @@ interface DeliveryContract {
   @Test
   default void a_second_init_with_another_role_returns_the_first_proxy_and_can_add_a_host() {
     SideBySide all = threeNodes();
-    all.each(
-        c -> {
-          Subject twice = c.singleton("twice");
-          twice.configure(settings -> settings.withRole("nobody"));
-          ActorRef<String> first = twice.init(c.oldest());
-          twice.configure(settings -> settings);
-          try {
-            assertThat(twice.init(c.oldest())).isEqualTo(first);
-            c.await("the instance starts", () -> twice.instances() > 0);
-            c.running().forEach(twice::init);
-          } catch (IllegalArgumentException refused) {
-            twice.record("refused");
-          }
-        });
+    all.each(c -> {
+      Subject twice = c.singleton("twice");
+      twice.configure(settings -> settings.withRole("nobody"));
+      ActorRef<String> first = twice.init(c.oldest());
+      twice.configure(settings -> settings);
+      try {
+        assertThat(twice.init(c.oldest())).isEqualTo(first);
+        c.await("the instance starts", () -> twice.instances() > 0);
+        c.running().forEach(twice::init);
+      } catch (IllegalArgumentException refused) {
+        twice.record("refused");
+      }
+    });
 
     all.differs(
         Difference.SECOND_ROLE,

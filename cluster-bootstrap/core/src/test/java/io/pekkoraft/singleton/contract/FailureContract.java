@@ -20,19 +20,18 @@ interface FailureContract {
   @Test
   default void a_successor_takes_over_after_a_crash_and_the_restarted_node_reaches_it() {
     SideBySide all = threeNodes();
-    all.each(
-        c -> {
-          c.host("crash");
-          c.crash(c.oldest());
-          c.complete();
-          c.await("a successor starts", () -> c.singleton("crash").instances() == 2);
-          c.await(
-              "the restarted node reaches it",
-              () -> {
-                c.singleton("crash").tell(c.youngest(), Subject.PING);
-                return c.singleton("crash").pings() > 3;
-              });
-        });
+    all.each(c -> {
+      c.host("crash");
+      c.crash(c.oldest());
+      c.complete();
+      c.await("a successor starts", () -> c.singleton("crash").instances() == 2);
+      c.await(
+          "the restarted node reaches it",
+          () -> {
+            c.singleton("crash").tell(c.youngest(), Subject.PING);
+            return c.singleton("crash").pings() > 3;
+          });
+    });
 
     all.same("instances", c -> c.singleton("crash").instances(), 2);
   }
@@ -67,23 +66,21 @@ interface FailureContract {
     all.same("paused", "start hold-and-arm");
     all.each(c -> c.running().forEach(node -> c.link(node, false)));
     try {
-      all.each(
-          c -> {
-            Subject paused = c.singleton("paused");
-            paused.instance().tell("disarm");
-            if (c.form() == Form.PEKKO_WITH_OUR_DOWNING) {
-              c.await(
-                  "the node pauses",
-                  () -> DowningStatus.of(c.oldest()).state() != NodeAgent.State.RUNNING);
-            }
-            Waiting.letPass(c.form().isOurs() ? FormCluster.LEASE_IS_OVER : Duration.ZERO);
-          });
-      all.each(
-          c -> {
-            c.singleton("paused").release();
-            c.singleton("paused")
-                .tell(c.oldest(), Collections.nCopies(5000, Subject.PING).toArray(String[]::new));
-          });
+      all.each(c -> {
+        Subject paused = c.singleton("paused");
+        paused.instance().tell("disarm");
+        if (c.form() == Form.PEKKO_WITH_OUR_DOWNING) {
+          c.await(
+              "the node pauses",
+              () -> DowningStatus.of(c.oldest()).state() != NodeAgent.State.RUNNING);
+        }
+        Waiting.letPass(c.form().isOurs() ? FormCluster.LEASE_IS_OVER : Duration.ZERO);
+      });
+      all.each(c -> {
+        c.singleton("paused").release();
+        c.singleton("paused")
+            .tell(c.oldest(), Collections.nCopies(5000, Subject.PING).toArray(String[]::new));
+      });
       all.differs(
           Difference.NO_LEADER,
           c -> c.singleton("paused").pings() - 3,
@@ -101,15 +98,14 @@ interface FailureContract {
   @Order(Integer.MAX_VALUE)
   default void without_a_majority_the_raft_singleton_gets_no_stop_message() {
     SideBySide all = threeNodes();
-    all.each(
-        c -> {
-          c.host("last");
-          List<ActorSystem<Void>> others = c.running().subList(1, 3);
-          others.forEach(c::beginShutdown);
-          others.forEach(c::awaitEnd);
-          Waiting.letPass(FormCluster.LEASE_IS_OVER);
-          c.shutDown(c.oldest());
-        });
+    all.each(c -> {
+      c.host("last");
+      List<ActorSystem<Void>> others = c.running().subList(1, 3);
+      others.forEach(c::beginShutdown);
+      others.forEach(c::awaitEnd);
+      Waiting.letPass(FormCluster.LEASE_IS_OVER);
+      c.shutDown(c.oldest());
+    });
 
     all.differs(
         Difference.LAST_NODE,

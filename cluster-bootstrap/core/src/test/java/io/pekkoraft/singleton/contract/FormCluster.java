@@ -131,9 +131,8 @@ final class FormCluster {
     List<Integer> missing =
         IntStream.range(0, voters)
             .boxed()
-            .filter(
-                node ->
-                    !systems.containsKey(node) || systems.get(node).whenTerminated().isCompleted())
+            .filter(node ->
+                !systems.containsKey(node) || systems.get(node).whenTerminated().isCompleted())
             .toList();
     missing.forEach(node -> start(node, ""));
     missing.forEach(node -> join(Objects.requireNonNull(systems.get(node))));

@@ -20,34 +20,33 @@ interface HandoverContract {
   @Test
   default void at_a_shutdown_the_instance_finishes_its_messages_before_its_successor_starts() {
     SideBySide all = threeNodes();
-    all.each(
-        c -> {
-          c.singleton("plain").describe(behavior -> SingletonActor.of(behavior, "plain"));
-          String id = UUID.randomUUID().toString();
-          Subject counter = c.singleton("counter");
-          counter.describe(any -> SingletonActor.of(new PersistentCounter(id, counter), "counter"));
-          counter.init(c.oldest());
-          c.host("orderly", "plain", "idle");
-          c.await("the counter has started", () -> !counter.history().isEmpty());
-          c.running().forEach(counter::init);
-          c.singleton("orderly").tell(c.oldest(), "hold", "a");
-          c.singleton("plain").tell(c.oldest(), "hold", "a");
-          counter.tell(c.oldest(), Subject.numbers(25));
-          c.await("the counter is busy", () -> counter.history().endsWith("busy"));
-          ActorRef<String> idle = c.singleton("idle").init(c.oldest());
-          inPhase(
-              c.oldest(),
-              CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
-              () -> idle.tell("from-entity"));
-          inPhase(
-              c.oldest(),
-              CoordinatedShutdown.PhaseClusterExiting(),
-              () -> {
-                c.singleton("orderly").release();
-                c.singleton("plain").release();
-              });
-          c.shutDown(c.oldest());
-        });
+    all.each(c -> {
+      c.singleton("plain").describe(behavior -> SingletonActor.of(behavior, "plain"));
+      String id = UUID.randomUUID().toString();
+      Subject counter = c.singleton("counter");
+      counter.describe(any -> SingletonActor.of(new PersistentCounter(id, counter), "counter"));
+      counter.init(c.oldest());
+      c.host("orderly", "plain", "idle");
+      c.await("the counter has started", () -> !counter.history().isEmpty());
+      c.running().forEach(counter::init);
+      c.singleton("orderly").tell(c.oldest(), "hold", "a");
+      c.singleton("plain").tell(c.oldest(), "hold", "a");
+      counter.tell(c.oldest(), Subject.numbers(25));
+      c.await("the counter is busy", () -> counter.history().endsWith("busy"));
+      ActorRef<String> idle = c.singleton("idle").init(c.oldest());
+      inPhase(
+          c.oldest(),
+          CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+          () -> idle.tell("from-entity"));
+      inPhase(
+          c.oldest(),
+          CoordinatedShutdown.PhaseClusterExiting(),
+          () -> {
+            c.singleton("orderly").release();
+            c.singleton("plain").release();
+          });
+      c.shutDown(c.oldest());
+    });
 
     all.same("orderly", "start hold a stop end start");
     all.same("plain", "start hold a end start");
@@ -64,19 +63,17 @@ interface HandoverContract {
   @Test
   default void an_instance_on_a_leaving_node_has_seven_seconds_to_stop() {
     SideBySide all = threeNodes();
-    all.each(
-        c -> {
-          Subject slow = c.singleton("slow");
-          // Only the first instance is slow.
-          slow.describe(
-              behavior ->
-                  SingletonActor.of(behavior, "slow")
-                      .withStopMessage(slow.instances() == 0 ? "stop-in-7s" : "stop"));
-          c.host("slow");
-          ActorSystem<Void> host = c.oldest();
-          Cluster.get(host).leave(host.address());
-          c.awaitEnd(host);
-        });
+    all.each(c -> {
+      Subject slow = c.singleton("slow");
+      // Only the first instance is slow.
+      slow.describe(behavior ->
+          SingletonActor.of(behavior, "slow")
+              .withStopMessage(slow.instances() == 0 ? "stop-in-7s" : "stop"));
+      c.host("slow");
+      ActorSystem<Void> host = c.oldest();
+      Cluster.get(host).leave(host.address());
+      c.awaitEnd(host);
+    });
 
     all.same("slow", "start stop-in-7s stop end start");
   }
@@ -84,13 +81,12 @@ interface HandoverContract {
   @Test
   default void an_instance_stops_when_its_node_is_downed() {
     SideBySide all = threeNodes();
-    all.each(
-        c -> {
-          c.host("downed");
-          ActorSystem<Void> host = c.oldest();
-          Cluster.get(host).down(host.address());
-          c.awaitEnd(host);
-        });
+    all.each(c -> {
+      c.host("downed");
+      ActorSystem<Void> host = c.oldest();
+      Cluster.get(host).down(host.address());
+      c.awaitEnd(host);
+    });
 
     all.same("downed", "start stop end start");
   }

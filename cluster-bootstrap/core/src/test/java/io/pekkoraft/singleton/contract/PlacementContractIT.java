@@ -52,16 +52,15 @@ class PlacementContractIT {
     all.each(c -> names.forEach(name -> c.singleton(name).init(c.oldest())));
     all.differs(Difference.PLACEMENT, starts, form -> form.isOurs() ? 3 : 0);
 
-    all.each(
-        c -> {
-          c.join(c.oldest());
-          c.singleton("minimum").configure(settings -> settings.withRole("n1"));
-          c.start(1, "pekko.cluster.min-nr-of-members = 2");
-          if (c.form() == Form.SETUP) {
-            assertThat(RaftSingleton.get(c.youngest()).status("minimum").orElseThrow().offered())
-                .isFalse();
-          }
-        });
+    all.each(c -> {
+      c.join(c.oldest());
+      c.singleton("minimum").configure(settings -> settings.withRole("n1"));
+      c.start(1, "pekko.cluster.min-nr-of-members = 2");
+      if (c.form() == Form.SETUP) {
+        assertThat(RaftSingleton.get(c.youngest()).status("minimum").orElseThrow().offered())
+            .isFalse();
+      }
+    });
     all.differs(
         Difference.PLACEMENT,
         c -> c.singleton("minimum").instances(),
@@ -82,13 +81,11 @@ class PlacementContractIT {
   void only_pekkos_singleton_waits_for_a_configured_lease_and_stops_when_it_is_lost() {
     LeaseUsageSettings lease =
         new LeaseUsageSettings("scripted-lease", FiniteDuration.apply(100, TimeUnit.MILLISECONDS));
-    all.each(
-        c -> {
-          c.join(c.oldest());
-          c.singleton("leased")
-              .configure(settings -> settings.withRole("n0").withLeaseSettings(lease));
-          c.singleton("leased").init(c.oldest());
-        });
+    all.each(c -> {
+      c.join(c.oldest());
+      c.singleton("leased").configure(settings -> settings.withRole("n0").withLeaseSettings(lease));
+      c.singleton("leased").init(c.oldest());
+    });
     all.differs(
         Difference.LEASE, c -> ScriptedLease.of(c.oldest()).requests() > 1, form -> !form.isOurs());
     awaitLeasedHistoryOfPekko("");
@@ -113,16 +110,15 @@ class PlacementContractIT {
   @Test
   @Order(3)
   void the_raft_singleton_has_one_instance_across_all_data_centers() {
-    all.each(
-        c -> {
-          c.join(c.oldest());
-          // The downing provider of pekko-raft supports only one data center.
-          if (c.form() != Form.PEKKO_WITH_OUR_DOWNING) {
-            c.start(2, "pekko.cluster.multi-data-center.self-data-center = east");
-            c.join(c.youngest());
-          }
-          c.host("centers");
-        });
+    all.each(c -> {
+      c.join(c.oldest());
+      // The downing provider of pekko-raft supports only one data center.
+      if (c.form() != Form.PEKKO_WITH_OUR_DOWNING) {
+        c.start(2, "pekko.cluster.multi-data-center.self-data-center = east");
+        c.join(c.youngest());
+      }
+      c.host("centers");
+    });
 
     all.differs(
         Difference.DATA_CENTERS,

@@ -24,20 +24,18 @@ class ShutdownContractIT {
   void the_successor_waits_for_the_instance_when_the_two_oldest_nodes_leave_together(
       @TempDir Path temp) {
     try (SideBySide all = new SideBySide(temp, 1)) {
-      all.each(
-          c -> {
-            c.startAndJoin(1, 2, 0);
-            c.host("two");
-            c.singleton("two").tell(c.oldest(), "hold", "a");
-          });
+      all.each(c -> {
+        c.startAndJoin(1, 2, 0);
+        c.host("two");
+        c.singleton("two").tell(c.oldest(), "hold", "a");
+      });
       all.same("two", "start hold");
-      all.each(
-          c -> {
-            List<ActorSystem<Void>> leaving = c.running().subList(0, 2);
-            leaving.forEach(node -> Cluster.get(c.youngest()).leave(node.address()));
-            c.awaitEnd(leaving.get(1));
-            c.singleton("two").release();
-          });
+      all.each(c -> {
+        List<ActorSystem<Void>> leaving = c.running().subList(0, 2);
+        leaving.forEach(node -> Cluster.get(c.youngest()).leave(node.address()));
+        c.awaitEnd(leaving.get(1));
+        c.singleton("two").release();
+      });
 
       all.same("two", "start hold a stop end start");
     }
@@ -46,23 +44,18 @@ class ShutdownContractIT {
   @Test
   void no_successor_starts_once_the_cluster_prepares_for_a_full_shutdown(@TempDir Path temp) {
     try (SideBySide all = new SideBySide(temp, 1)) {
-      all.each(
-          c -> {
-            c.startAndJoin(1, 0);
-            c.host("prepared");
-            Cluster.get(c.oldest()).prepareForFullClusterShutdown();
-            c.await(
-                "all nodes are prepared",
-                () ->
-                    c.running().stream()
-                        .allMatch(
-                            node ->
-                                Cluster.get(node)
-                                    .selfMember()
-                                    .status()
-                                    .equals(MemberStatus.shutDown())));
-            c.shutDown(c.oldest());
-          });
+      all.each(c -> {
+        c.startAndJoin(1, 0);
+        c.host("prepared");
+        Cluster.get(c.oldest()).prepareForFullClusterShutdown();
+        c.await(
+            "all nodes are prepared",
+            () ->
+                c.running().stream()
+                    .allMatch(node ->
+                        Cluster.get(node).selfMember().status().equals(MemberStatus.shutDown())));
+        c.shutDown(c.oldest());
+      });
 
       all.same("instances", c -> c.singleton("prepared").instances(), 1);
     }
@@ -72,17 +65,16 @@ class ShutdownContractIT {
   void the_instance_of_a_single_node_gets_its_stop_message(@TempDir Path temp) {
     Map<Form, ActorRef<String>> proxies = new ConcurrentHashMap<>();
     try (SideBySide all = new SideBySide(temp, 1)) {
-      all.each(
-          c -> {
-            c.start(0, "pekko.coordinated-shutdown.terminate-actor-system = off");
-            c.join(c.oldest());
-            c.host("single");
-            proxies.put(c.form(), c.singleton("single").init(c.oldest()));
-            c.singleton("single")
-                .tell(c.oldest(), Collections.nCopies(50_000, Subject.PING).toArray(String[]::new));
-            c.beginShutdown(c.oldest());
-            c.await("the node is removed", Cluster.get(c.oldest())::isTerminated);
-          });
+      all.each(c -> {
+        c.start(0, "pekko.coordinated-shutdown.terminate-actor-system = off");
+        c.join(c.oldest());
+        c.host("single");
+        proxies.put(c.form(), c.singleton("single").init(c.oldest()));
+        c.singleton("single")
+            .tell(c.oldest(), Collections.nCopies(50_000, Subject.PING).toArray(String[]::new));
+        c.beginShutdown(c.oldest());
+        c.await("the node is removed", Cluster.get(c.oldest())::isTerminated);
+      });
 
       all.same("single", "start stop end");
       all.same("handled messages", c -> c.singleton("single").pings() - 1, 50_000);

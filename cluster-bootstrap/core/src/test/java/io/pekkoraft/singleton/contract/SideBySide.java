@@ -30,10 +30,9 @@ final class SideBySide implements AutoCloseable {
   void each(Consumer<FormCluster> action) {
     CompletableFuture.allOf(
             clusters.stream()
-                .map(
-                    cluster ->
-                        CompletableFuture.runAsync(
-                            () -> action.accept(cluster), task -> new Thread(task).start()))
+                .map(cluster ->
+                    CompletableFuture.runAsync(
+                        () -> action.accept(cluster), task -> new Thread(task).start()))
                 .toArray(CompletableFuture[]::new))
         .join();
   }

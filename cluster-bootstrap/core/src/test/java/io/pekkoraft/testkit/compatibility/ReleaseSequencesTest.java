@@ -78,13 +78,12 @@ class ReleaseSequencesTest {
     String withDigests =
         Pattern.compile("(\\[(\\S*)] \\[\\S*] )([0-9a-f]{16})\n")
             .matcher(release.text())
-            .replaceAll(
-                found -> {
-                  long digest = Long.parseUnsignedLong(found.group(3), 16);
-                  // The digest is a sum over the bytes, so a new name changes both forms alike.
-                  long change = digestOf(renamedIn(found.group(2))) - digestOf(found.group(2));
-                  return "$1%016x\n".formatted(digest + change);
-                });
+            .replaceAll(found -> {
+              long digest = Long.parseUnsignedLong(found.group(3), 16);
+              // The digest is a sum over the bytes, so a new name changes both forms alike.
+              long change = digestOf(renamedIn(found.group(2))) - digestOf(found.group(2));
+              return "$1%016x\n".formatted(digest + change);
+            });
     return Pattern.compile("\\[([A-Za-z0-9+/=]+)]")
         .matcher(renamed(withDigests))
         .replaceAll(found -> "[%s]".formatted(renamedIn(found.group(1))));

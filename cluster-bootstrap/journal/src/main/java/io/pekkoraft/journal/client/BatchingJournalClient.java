@@ -197,12 +197,11 @@ public final class BatchingJournalClient implements JournalClient {
   public CompletionStage<Optional<EntityState>> getState(String id) {
     return sender
         .afterChanges(Kind.STATE, id)
-        .thenCompose(
-            ended ->
-                reader.read(
-                    () -> new PageQuery.StateOf(id),
-                    ReadConsistency.linearizable(),
-                    in -> seen(EntityState.read(in))))
+        .thenCompose(ended ->
+            reader.read(
+                () -> new PageQuery.StateOf(id),
+                ReadConsistency.linearizable(),
+                in -> seen(EntityState.read(in))))
         .thenApply(page -> known(Kind.STATE, id, page).items().stream().findFirst());
   }
 

@@ -61,16 +61,15 @@ final class CloseSender {
     var unused =
         sender
             .submit(PendingChange.Kind.CLOCK, JournalOperation.Close.NO_ID, round.micros, 0, close)
-            .whenComplete(
-                (none, failure) -> {
-                  if (failure == null) {
-                    round.done.complete(null);
-                  } else {
-                    round.done.completeExceptionally(failure);
-                  }
-                  Duration rest = Duration.ofNanos(Math.max(1, link.nanosUntil(dueNanos)));
-                  link.after(rest, this::sendWaiting, this::sendWaiting);
-                });
+            .whenComplete((none, failure) -> {
+              if (failure == null) {
+                round.done.complete(null);
+              } else {
+                round.done.completeExceptionally(failure);
+              }
+              Duration rest = Duration.ofNanos(Math.max(1, link.nanosUntil(dueNanos)));
+              link.after(rest, this::sendWaiting, this::sendWaiting);
+            });
   }
 
   private void sendWaiting() {

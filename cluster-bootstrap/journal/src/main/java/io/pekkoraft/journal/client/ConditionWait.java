@@ -54,17 +54,16 @@ public final class ConditionWait {
     var unused =
         partition
             .condition()
-            .whenComplete(
-                (page, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(failure);
-                  } else if (isReached.test(page.items())) {
-                    result.complete(true);
-                  } else if (left.isNegative()
-                      || !scheduler.schedule(PAUSE, () -> poll(left.minus(PAUSE)))) {
-                    result.complete(false);
-                  }
-                });
+            .whenComplete((page, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              } else if (isReached.test(page.items())) {
+                result.complete(true);
+              } else if (left.isNegative()
+                  || !scheduler.schedule(PAUSE, () -> poll(left.minus(PAUSE)))) {
+                result.complete(false);
+              }
+            });
     return result;
   }
 }

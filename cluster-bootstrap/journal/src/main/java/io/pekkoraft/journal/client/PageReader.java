@@ -93,16 +93,13 @@ final class PageReader {
       }
       var unused =
           CompletableFuture.completedFuture(link.route())
-              .thenCompose(
-                  route ->
-                      route.readIn(
-                          epoch.binding(), query, consistency, link.attemptTimeout(deadline)))
+              .thenCompose(route ->
+                  route.readIn(epoch.binding(), query, consistency, link.attemptTimeout(deadline)))
               .thenAccept(outcome -> settle(epoch, outcome))
-              .exceptionally(
-                  e -> {
-                    fail(Reason.INVALID, "The journal's answer could not be read: " + e);
-                    return null;
-                  });
+              .exceptionally(e -> {
+                fail(Reason.INVALID, "The journal's answer could not be read: " + e);
+                return null;
+              });
     }
 
     private void settle(GroupEpoch epoch, ReadOutcome outcome) {

@@ -89,14 +89,13 @@ final class SnapshotLoad {
 
   private <T> void then(CompletableFuture<T> read, Consumer<T> next) {
     var unused =
-        read.whenComplete(
-            (page, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              } else {
-                guarded(() -> next.accept(page));
-              }
-            });
+        read.whenComplete((page, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else {
+            guarded(() -> next.accept(page));
+          }
+        });
   }
 
   private void guarded(Runnable step) {

@@ -121,11 +121,10 @@ final class TopicWatch {
                 new PageQuery.LastStamp(),
                 ReadConsistency.notBefore(after + 1),
                 Write::read)
-            .whenComplete(
-                (page, failure) -> {
-                  ended(epoch, page).forEach(wait -> wait.news.complete(null));
-                  afterRead(failure != null && link.nanosUntil(soon) > 0);
-                });
+            .whenComplete((page, failure) -> {
+              ended(epoch, page).forEach(wait -> wait.news.complete(null));
+              afterRead(failure != null && link.nanosUntil(soon) > 0);
+            });
   }
 
   /** Returns the waiters to wake after a read. The page is null if the read failed. */

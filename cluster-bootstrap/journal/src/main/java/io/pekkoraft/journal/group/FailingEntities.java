@@ -54,12 +54,11 @@ public final class FailingEntities implements Extension {
   public <T> CompletableFuture<T> watch(String id, CompletableFuture<T> conversion) {
     if (!conversion.isDone() || conversion.isCompletedExceptionally()) {
       var unused =
-          conversion.whenComplete(
-              (value, failure) -> {
-                if (failure != null) {
-                  note(id);
-                }
-              });
+          conversion.whenComplete((value, failure) -> {
+            if (failure != null) {
+              note(id);
+            }
+          });
     }
     return conversion;
   }

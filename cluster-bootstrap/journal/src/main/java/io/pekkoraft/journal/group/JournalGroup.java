@@ -196,11 +196,10 @@ public final class JournalGroup implements SystemService {
     }
     return readiness
         .ofReplicas()
-        .thenCompose(
-            own ->
-                own.ready()
-                    ? readiness.ofPartitions(false)
-                    : CompletableFuture.completedFuture(placement == null ? RaftHealth.GOOD : own));
+        .thenCompose(own ->
+            own.ready()
+                ? readiness.ofPartitions(false)
+                : CompletableFuture.completedFuture(placement == null ? RaftHealth.GOOD : own));
   }
 
   @Override
@@ -288,12 +287,11 @@ public final class JournalGroup implements SystemService {
       }
     }
     CompletionStage<Done> ready =
-        found.thenCompose(
-            done ->
-                Readiness.await(
-                    clock,
-                    Duration.ofNanos(Math.max(0, endNanos - clock.monotonicNanos())),
-                    this::checkReadiness));
+        found.thenCompose(done ->
+            Readiness.await(
+                clock,
+                Duration.ofNanos(Math.max(0, endNanos - clock.monotonicNanos())),
+                this::checkReadiness));
     return PartitionCountCheck.explain(
         here.system(), settings.partitioning(), partitions.get(0), ready, timeout);
   }
@@ -301,13 +299,12 @@ public final class JournalGroup implements SystemService {
   private CompletionStage<RaftHealth> checkReadiness() {
     return readiness
         .ofReplicas()
-        .thenCompose(
-            own ->
-                own.ready()
-                    // Ignore an import's lock, because an interrupted import can resume only when
-                    // the journal is ready.
-                    ? readiness.ofPartitions(true)
-                    : CompletableFuture.completedFuture(own));
+        .thenCompose(own ->
+            own.ready()
+                // Ignore an import's lock, because an interrupted import can resume only when
+                // the journal is ready.
+                ? readiness.ofPartitions(true)
+                : CompletableFuture.completedFuture(own));
   }
 
   /**

@@ -35,13 +35,12 @@ final class JournalMeters {
     }
     partition
         .storeDirectory()
-        .ifPresent(
-            directory ->
-                meters.bytes(
-                    "pekko.raft.journal.store.size",
-                    "Disk space of this member's store",
-                    tags,
-                    () -> size(directory)));
+        .ifPresent(directory ->
+            meters.bytes(
+                "pekko.raft.journal.store.size",
+                "Disk space of this member's store",
+                tags,
+                () -> size(directory)));
   }
 
   static void add(String placementGroup, PlacementAgent agent, Meters meters) {

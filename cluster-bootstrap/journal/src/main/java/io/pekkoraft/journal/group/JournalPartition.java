@@ -146,16 +146,15 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     }
     return member
         .read(new PageQuery.LockState().encode(), ReadConsistency.local(), Duration.ofSeconds(1))
-        .thenApply(
-            read -> {
-              if (!(read instanceof ReadOutcome.Answered lock)) {
-                throw new IllegalStateException("the journal's lock cannot be read: " + read);
-              }
-              var page = JournalPage.decode(lock.answer(), MigrationLock::read, 0, 0);
-              return page.items().get(0).mode() == MigrationLock.Mode.IMPORT
-                  ? "the journal is being imported, and is backed up when the import is complete"
-                  : "";
-            });
+        .thenApply(read -> {
+          if (!(read instanceof ReadOutcome.Answered lock)) {
+            throw new IllegalStateException("the journal's lock cannot be read: " + read);
+          }
+          var page = JournalPage.decode(lock.answer(), MigrationLock::read, 0, 0);
+          return page.items().get(0).mode() == MigrationLock.Mode.IMPORT
+              ? "the journal is being imported, and is backed up when the import is complete"
+              : "";
+        });
   }
 
   /**
@@ -237,20 +236,18 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         ConditionWait.forRemovals(
                 here.system(), ofMember, timeout) // also waits for a lagging member
             .whenComplete((page, failure) -> ofMember.close())
-            .thenCompose(
-                areRemoved ->
-                    areRemoved
-                        ? member.removeSnapshotFiles(emptyBatch, timeout)
-                        : CompletableFuture.failedFuture(
-                            new TimeoutException("deleted events are still being removed")))
+            .thenCompose(areRemoved ->
+                areRemoved
+                    ? member.removeSnapshotFiles(emptyBatch, timeout)
+                    : CompletableFuture.failedFuture(
+                        new TimeoutException("deleted events are still being removed")))
             .thenCompose(committed -> store.purge(committer))
             .thenApply(nothing -> Done.done())
             .toCompletableFuture();
     return Deadlines.fail(here.system(), purged, timeout, "the purge has not finished yet")
-        .thenCompose(
-            rewritten ->
-                member.removeSnapshotFiles(
-                    emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
+        .thenCompose(rewritten ->
+            member.removeSnapshotFiles(
+                emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
   }
 
   /**

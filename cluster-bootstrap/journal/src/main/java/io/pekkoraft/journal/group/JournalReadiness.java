@@ -142,12 +142,11 @@ final class JournalReadiness {
       return askOthers(partition);
     }
     return ofMember(partition.name(), own)
-        .thenCompose(
-            health ->
-                health.ready()
-                    ? own.read(LOCK, ReadConsistency.local(), RemotePartition.TIMEOUT)
-                        .thenApply(lock -> recordLock(partition, lock, health))
-                    : askOthers(partition));
+        .thenCompose(health ->
+            health.ready()
+                ? own.read(LOCK, ReadConsistency.local(), RemotePartition.TIMEOUT)
+                    .thenApply(lock -> recordLock(partition, lock, health))
+                : askOthers(partition));
   }
 
   private CompletionStage<RaftHealth> askOthers(JournalPartition partition) {
@@ -174,11 +173,8 @@ final class JournalReadiness {
     return member
         .status()
         .thenApply(RaftHealth::of)
-        .thenApply(
-            own ->
-                own.ready()
-                    ? own
-                    : new RaftHealth(own.alive(), false, group + ": " + own.reason()));
+        .thenApply(own ->
+            own.ready() ? own : new RaftHealth(own.alive(), false, group + ": " + own.reason()));
   }
 
   private static RaftHealth worst(List<RaftHealth> all) {

@@ -45,11 +45,10 @@ public final class OutlivedEntities {
 
   void watch(JournalClients clients) {
     for (JournalClient partition : clients.all()) {
-      partition.onEpochEnd(
-          () ->
-              stop(
-                  id -> types.contains(typeOf(id)) && clients.of(id).equals(partition),
-                  "their partition was restored or recovered"));
+      partition.onEpochEnd(() ->
+          stop(
+              id -> types.contains(typeOf(id)) && clients.of(id).equals(partition),
+              "their partition was restored or recovered"));
     }
   }
 
@@ -61,17 +60,16 @@ public final class OutlivedEntities {
   private void stop(Predicate<String> isOutdated, String why) {
     var unused =
         ShardedEntities.stop(system, isOutdated, STOP_WITHIN)
-            .whenComplete(
-                (stopped, failure) -> {
-                  if (failure != null) {
-                    LOG.warn(
-                        "Entities could not be stopped although {}, so restart this node: {}",
-                        why,
-                        failure.toString());
-                  } else if (!stopped.isEmpty()) {
-                    LOG.info("{} entities were stopped, because {}.", stopped.size(), why);
-                  }
-                });
+            .whenComplete((stopped, failure) -> {
+              if (failure != null) {
+                LOG.warn(
+                    "Entities could not be stopped although {}, so restart this node: {}",
+                    why,
+                    failure.toString());
+              } else if (!stopped.isEmpty()) {
+                LOG.info("{} entities were stopped, because {}.", stopped.size(), why);
+              }
+            });
   }
 
   private static String typeOf(String persistenceId) {

@@ -64,13 +64,11 @@ final class PartitionCountCheck {
         (address, groups) ->
             configured
                 .otherCountIn(groups)
-                .ifPresent(
-                    count -> {
-                      if (found.compareAndSet(
-                          null, difference(configured, "at " + address, count))) {
-                        LOG.error("{}", found.get());
-                      }
-                    });
+                .ifPresent(count -> {
+                  if (found.compareAndSet(null, difference(configured, "at " + address, count))) {
+                    LOG.error("{}", found.get());
+                  }
+                });
     ClientScheduler.of(system)
         .schedule(
             Collections.min(List.of(timeout.dividedBy(2), ASK_AFTER)),
@@ -79,12 +77,11 @@ final class PartitionCountCheck {
                 any.remoteView().askForGroups(compare);
               }
             });
-    return ready.exceptionallyCompose(
-        failure -> {
-          String difference = found.get();
-          return CompletableFuture.failedFuture(
-              difference == null ? failure : OperatorException.configuration(difference));
-        });
+    return ready.exceptionallyCompose(failure -> {
+      String difference = found.get();
+      return CompletableFuture.failedFuture(
+          difference == null ? failure : OperatorException.configuration(difference));
+    });
   }
 
   private static String difference(Partitioning configured, String where, int count) {

@@ -191,11 +191,10 @@ final class PlacementGroup implements SystemGroup {
         () -> Duration.ofNanos(Math.max(0, deadline - clock.monotonicNanos()));
     return afterDeletions(Collections.min(List.of(bounded.dividedBy(2), LONGEST_DELETION)))
         .thenCompose(deleted -> refusals(id, left.get()))
-        .thenCompose(
-            refusals ->
-                refusals.isEmpty()
-                    ? removal.apply(left.get())
-                    : CompletableFuture.completedFuture(ServiceContext.notDone(refusals)));
+        .thenCompose(refusals ->
+            refusals.isEmpty()
+                ? removal.apply(left.get())
+                : CompletableFuture.completedFuture(ServiceContext.notDone(refusals)));
   }
 
   /**
@@ -221,16 +220,15 @@ final class PlacementGroup implements SystemGroup {
       }
     }
     var unused =
-        isAnyLeaving.thenAccept(
-            isLeaving -> {
-              if (isLeaving && !over.isDone() && !here.isEnding().getAsBoolean()) {
-                var unusedTimer =
-                    Deadlines.complete(here.system(), new CompletableFuture<>(), PAUSE, Done::done)
-                        .thenRun(() -> completeUnlessLeaving(over));
-              } else {
-                over.complete(Done.done());
-              }
-            });
+        isAnyLeaving.thenAccept(isLeaving -> {
+          if (isLeaving && !over.isDone() && !here.isEnding().getAsBoolean()) {
+            var unusedTimer =
+                Deadlines.complete(here.system(), new CompletableFuture<>(), PAUSE, Done::done)
+                    .thenRun(() -> completeUnlessLeaving(over));
+          } else {
+            over.complete(Done.done());
+          }
+        });
   }
 
   private CompletionStage<Map<String, String>> refusals(NodeId id, Duration timeout) {
@@ -267,9 +265,8 @@ final class PlacementGroup implements SystemGroup {
     }
     return member
         .status()
-        .thenCompose(
-            status ->
-                JournalReadiness.ofMember(name(), isEstablished(member, status) ? null : member))
+        .thenCompose(status ->
+            JournalReadiness.ofMember(name(), isEstablished(member, status) ? null : member))
         .thenCombine(present.health(hadTable), RaftHealth::and);
   }
 

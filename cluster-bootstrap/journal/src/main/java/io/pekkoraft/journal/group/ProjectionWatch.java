@@ -101,13 +101,12 @@ public final class ProjectionWatch implements Extension {
   /** Describes the first stuck projection and counts the others; empty if none is stuck. */
   synchronized String remark() {
     List<String> stuck = new ArrayList<>();
-    projections.forEach(
-        (name, progress) -> {
-          String trouble = progress.trouble();
-          if (!trouble.isEmpty()) {
-            stuck.add("the projection " + name + " " + trouble);
-          }
-        });
+    projections.forEach((name, progress) -> {
+      String trouble = progress.trouble();
+      if (!trouble.isEmpty()) {
+        stuck.add("the projection " + name + " " + trouble);
+      }
+    });
     return stuck.isEmpty()
         ? ""
         : stuck.get(0)

@@ -59,11 +59,10 @@ final class RemotePartition {
             new PageQuery.LastStamp().encode(),
             ReadConsistency.linearizable(),
             TIMEOUT)
-        .thenApply(
-            outcome ->
-                outcome instanceof ReadOutcome.Refused refused
-                    ? new RaftHealth(true, false, noLeader(refused.why()))
-                    : RaftHealth.GOOD);
+        .thenApply(outcome ->
+            outcome instanceof ReadOutcome.Refused refused
+                ? new RaftHealth(true, false, noLeader(refused.why()))
+                : RaftHealth.GOOD);
   }
 
   private String noLeader(Outcome why) {
@@ -94,14 +93,13 @@ final class RemotePartition {
       return CompletableFuture.completedFuture(listed);
     }
     return askAll(listed, placementGroup)
-        .thenApply(
-            answer -> {
-              Stream<Member> nodes =
-                  answer.stream().flatMap(why -> why.status().configuration().members().stream());
-              return Stream.concat(listed.stream(), nodes.map(Member::address))
-                  .filter(address -> !address.isEmpty())
-                  .toList();
-            });
+        .thenApply(answer -> {
+          Stream<Member> nodes =
+              answer.stream().flatMap(why -> why.status().configuration().members().stream());
+          return Stream.concat(listed.stream(), nodes.map(Member::address))
+              .filter(address -> !address.isEmpty())
+              .toList();
+        });
   }
 
   private CompletionStage<Optional<Explanation>> askAll(
@@ -121,15 +119,14 @@ final class RemotePartition {
   void askForGroups(BiConsumer<String, List<String>> answer) {
     var unused =
         addresses()
-            .thenAccept(
-                addresses -> {
-                  for (String address : new TreeSet<>(addresses)) {
-                    var ignored =
-                        DistantMember.at(here.system(), address)
-                            .groups(TIMEOUT)
-                            .thenAccept(groups -> answer.accept(address, groups));
-                  }
-                });
+            .thenAccept(addresses -> {
+              for (String address : new TreeSet<>(addresses)) {
+                var ignored =
+                    DistantMember.at(here.system(), address)
+                        .groups(TIMEOUT)
+                        .thenAccept(groups -> answer.accept(address, groups));
+              }
+            });
   }
 
   private CompletionStage<Optional<Explanation>> ask(String address, String about) {

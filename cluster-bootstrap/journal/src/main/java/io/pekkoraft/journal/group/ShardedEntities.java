@@ -54,10 +54,9 @@ public final class ShardedEntities {
     ShardedEntities entities = new ShardedEntities(system);
     return CompletableFuture.runAsync(
             () -> entities.stopAll(isOutdated), Completions.of(system).executor())
-        .thenCompose(
-            told ->
-                Deadlines.fail(
-                    system, entities.ended, timeout, "The handler of an entity does not return."));
+        .thenCompose(told ->
+            Deadlines.fail(
+                system, entities.ended, timeout, "The handler of an entity does not return."));
   }
 
   private void stopAll(Predicate<String> isOutdated) {

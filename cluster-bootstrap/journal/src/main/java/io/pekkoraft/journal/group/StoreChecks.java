@@ -51,12 +51,11 @@ final class StoreChecks {
   private static CompletionStage<Boolean> check(JournalPartition partition) {
     return partition
         .verifyStore()
-        .handle(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.warn("{}: the check of the store has failed", partition.name(), failure);
-              }
-              return true;
-            });
+        .handle((done, failure) -> {
+          if (failure != null) {
+            LOG.warn("{}: the check of the store has failed", partition.name(), failure);
+          }
+          return true;
+        });
   }
 }

@@ -129,14 +129,13 @@ final class VoterReporter {
     return member
         .inEpoch(report.epoch())
         .propose(command, TIMEOUT)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Committed) {
-                confirmed = report;
-                return CHECK_INTERVAL;
-              }
-              return outcome.mayBeDone() ? TIMEOUT : pause;
-            });
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Committed) {
+            confirmed = report;
+            return CHECK_INTERVAL;
+          }
+          return outcome.mayBeDone() ? TIMEOUT : pause;
+        });
   }
 
   private @Nullable Report reportOf(long epoch, RaftStatus status) {
@@ -164,10 +163,9 @@ final class VoterReporter {
    */
   private static int neededOf(List<NodeId> stores, Configuration members) {
     return IntStream.range(1, stores.size())
-        .filter(
-            count ->
-                members.isMajority(
-                    id -> members.isWitness(id) || stores.subList(0, count).contains(id)))
+        .filter(count ->
+            members.isMajority(
+                id -> members.isWitness(id) || stores.subList(0, count).contains(id)))
         .findFirst()
         .orElse(stores.size());
   }

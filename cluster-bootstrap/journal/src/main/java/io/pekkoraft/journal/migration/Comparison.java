@@ -51,14 +51,12 @@ final class Comparison {
 
   private static List<String> describe(Map<String, Long> source, Map<String, Long> target) {
     List<String> found = new ArrayList<>();
-    source.forEach(
-        (name, hash) -> {
-          Long copy = target.remove(name);
-          if (!hash.equals(copy)) {
-            found.add(
-                name + (copy == null ? " is only in the source" : " differs or is listed twice"));
-          }
-        });
+    source.forEach((name, hash) -> {
+      Long copy = target.remove(name);
+      if (!hash.equals(copy)) {
+        found.add(name + (copy == null ? " is only in the source" : " differs or is listed twice"));
+      }
+    });
     target.keySet().forEach(name -> found.add(name + " is only in the target"));
     return found.isEmpty()
         ? List.of("the data changed while it was compared")
@@ -67,12 +65,11 @@ final class Comparison {
 
   private Map<String, Long> hashes(Items items, Set<Integer> buckets) {
     Map<String, Long> hashes = new TreeMap<>();
-    items.forEach(
-        item -> {
-          if (buckets.contains(bucket(item))) {
-            hashes.merge(item.name(), hash(item), Long::sum);
-          }
-        });
+    items.forEach(item -> {
+      if (buckets.contains(bucket(item))) {
+        hashes.merge(item.name(), hash(item), Long::sum);
+      }
+    });
     return hashes;
   }
 

@@ -70,12 +70,11 @@ final class Export {
 
   private Items states(boolean withValue) {
     return receiver ->
-        raft.states(
-            item -> {
-              if ((((Item.State) item).state().value() != null) == withValue) {
-                receiver.accept(item);
-              }
-            });
+        raft.states(item -> {
+          if ((((Item.State) item).state().value() != null) == withValue) {
+            receiver.accept(item);
+          }
+        });
   }
 
   private void lockForEmptyTarget(List<Part> parts) {
@@ -83,15 +82,14 @@ final class Export {
     run.changeLock(Mode.EXPORT, "");
     for (Part part : parts) {
       part.other()
-          .forEach(
-              item -> {
-                run.changeLock(before, "");
-                throw OperatorException.refused(
-                    "the target is not empty: it has "
-                        + item.name()
-                        + ". If an export to it has finished, do not repeat it. Otherwise, export"
-                        + " into empty tables.");
-              });
+          .forEach(item -> {
+            run.changeLock(before, "");
+            throw OperatorException.refused(
+                "the target is not empty: it has "
+                    + item.name()
+                    + ". If an export to it has finished, do not repeat it. Otherwise, export"
+                    + " into empty tables.");
+          });
     }
   }
 

@@ -11,13 +11,12 @@ interface Items {
   default Items range(long from, long to) {
     return receiver -> {
       AtomicLong next = new AtomicLong();
-      forEach(
-          item -> {
-            long index = next.getAndIncrement();
-            if (index >= from && index < to) {
-              receiver.accept(item);
-            }
-          });
+      forEach(item -> {
+        long index = next.getAndIncrement();
+        if (index >= from && index < to) {
+          receiver.accept(item);
+        }
+      });
     };
   }
 }

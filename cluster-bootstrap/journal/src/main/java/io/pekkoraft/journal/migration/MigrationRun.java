@@ -162,13 +162,12 @@ public final class MigrationRun implements AutoCloseable {
     return receiver -> {
       AtomicLong count = new AtomicLong();
       plan.progress().accept(step, 0L);
-      items.forEach(
-          item -> {
-            receiver.accept(item);
-            if (count.incrementAndGet() % PROGRESS_EVERY == 0) {
-              plan.progress().accept(step, count.get());
-            }
-          });
+      items.forEach(item -> {
+        receiver.accept(item);
+        if (count.incrementAndGet() % PROGRESS_EVERY == 0) {
+          plan.progress().accept(step, count.get());
+        }
+      });
     };
   }
 

@@ -226,12 +226,11 @@ final class OtherStores implements AutoCloseable {
   private static Consumer<Consumer<String>> withoutRepetitions(Iterable<String> ids) {
     return receiver -> {
       AtomicReference<String> previous = new AtomicReference<>("");
-      ids.forEach(
-          id -> {
-            if (!id.equals(previous.getAndSet(id))) {
-              receiver.accept(id);
-            }
-          });
+      ids.forEach(id -> {
+        if (!id.equals(previous.getAndSet(id))) {
+          receiver.accept(id);
+        }
+      });
     };
   }
 

@@ -83,21 +83,20 @@ final class PluginEvents implements OtherStore {
   @Override
   public void write(Items items) {
     List<Item.Event> run = new ArrayList<>();
-    items.forEach(
-        item -> {
-          boolean fits =
-              item instanceof Item.Event next
-                  && run.size() < PluginReplay.PAGE
-                  && (run.isEmpty() || run.get(0).id().equals(next.id()));
-          if (!fits) {
-            flush(run);
-          }
-          if (item instanceof Item.Event event) {
-            run.add(event);
-          } else {
-            raise((Item.Highest) item);
-          }
-        });
+    items.forEach(item -> {
+      boolean fits =
+          item instanceof Item.Event next
+              && run.size() < PluginReplay.PAGE
+              && (run.isEmpty() || run.get(0).id().equals(next.id()));
+      if (!fits) {
+        flush(run);
+      }
+      if (item instanceof Item.Event event) {
+        run.add(event);
+      } else {
+        raise((Item.Highest) item);
+      }
+    });
     flush(run);
   }
 

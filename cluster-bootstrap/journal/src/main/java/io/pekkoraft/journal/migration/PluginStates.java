@@ -20,17 +20,15 @@ record PluginStates(
     implements OtherStore {
   @Override
   public void forEach(Consumer<Item> receiver) {
-    ids.accept(
-        id -> {
-          GetObjectResult<Object> found = get(id);
-          if (found.revision() > 0) {
-            SerializedValue value =
-                found.value().map(state -> payloads.serialize(id, state)).orElse(null);
-            String tag = found.value().map(state -> tagOf(id, state)).orElse("");
-            receiver.accept(
-                new Item.State(new EntityState(id, 0, found.revision(), value, tag, 0)));
-          }
-        });
+    ids.accept(id -> {
+      GetObjectResult<Object> found = get(id);
+      if (found.revision() > 0) {
+        SerializedValue value =
+            found.value().map(state -> payloads.serialize(id, state)).orElse(null);
+        String tag = found.value().map(state -> tagOf(id, state)).orElse("");
+        receiver.accept(new Item.State(new EntityState(id, 0, found.revision(), value, tag, 0)));
+      }
+    });
   }
 
   @Override
@@ -58,16 +56,14 @@ record PluginStates(
    */
   @Override
   public void write(Items items) {
-    items.forEach(
-        item -> {
-          EntityState state = ((Item.State) item).state();
-          String id = state.persistenceId();
-          Object value = payloads.deserialize(id, Objects.requireNonNull(state.value()));
-          for (long next = get(id).revision() + 1; next <= state.revision(); next++) {
-            Blocking.await(
-                "export " + item.name(), store.upsertObject(id, next, value, state.tag()));
-          }
-        });
+    items.forEach(item -> {
+      EntityState state = ((Item.State) item).state();
+      String id = state.persistenceId();
+      Object value = payloads.deserialize(id, Objects.requireNonNull(state.value()));
+      for (long next = get(id).revision() + 1; next <= state.revision(); next++) {
+        Blocking.await("export " + item.name(), store.upsertObject(id, next, value, state.tag()));
+      }
+    });
   }
 
   @Override

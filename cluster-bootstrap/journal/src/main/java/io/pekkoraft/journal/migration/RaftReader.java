@@ -72,11 +72,10 @@ final class RaftReader {
         return Optional.empty();
       }
     }
-    return Optional.of(
-        receiver -> {
-          merge(types, receiver);
-          deletedHighest(receiver);
-        });
+    return Optional.of(receiver -> {
+      merge(types, receiver);
+      deletedHighest(receiver);
+    });
   }
 
   private void merge(Set<String> types, Consumer<Item> receiver) {
@@ -173,17 +172,14 @@ final class RaftReader {
   private <T> Iterable<T> scan(
       Table table, Function<FieldInput, T> item, Function<T, String> id, Function<T, Long> number) {
     return () ->
-        inEachPartition(
-            client ->
-                items(
-                    page(client, new PageQuery.Scan(table, "", 0), item),
-                    page -> {
-                      T last = page.items().get(page.items().size() - 1);
-                      return page(
-                          client,
-                          new PageQuery.Scan(table, id.apply(last), number.apply(last)),
-                          item);
-                    }));
+        inEachPartition(client ->
+            items(
+                page(client, new PageQuery.Scan(table, "", 0), item),
+                page -> {
+                  T last = page.items().get(page.items().size() - 1);
+                  return page(
+                      client, new PageQuery.Scan(table, id.apply(last), number.apply(last)), item);
+                }));
   }
 
   /** Avoids {@code Stream.flatMap}, whose iterator would buffer a whole partition. */

@@ -28,14 +28,13 @@ final class RaftWriter {
   }
 
   void write(Items items) {
-    items.forEach(
-        item -> {
-          try {
-            add(item);
-          } catch (IllegalArgumentException invalid) {
-            throw Blocking.failure("import " + item.name(), invalid);
-          }
-        });
+    items.forEach(item -> {
+      try {
+        add(item);
+      } catch (IllegalArgumentException invalid) {
+        throw Blocking.failure("import " + item.name(), invalid);
+      }
+    });
     sendEvents();
     awaitSent();
   }
@@ -83,11 +82,10 @@ final class RaftWriter {
             .computeIfAbsent(clients.of(event.persistenceId()), first -> new ArrayList<>())
             .add(event);
       }
-      byPartition.forEach(
-          (client, own) -> {
-            String name = new Item.Event(own.get(0)).name();
-            sent.add(new Sent(name, client.migrate(new MigrationOperation.ImportEvents(own))));
-          });
+      byPartition.forEach((client, own) -> {
+        String name = new Item.Event(own.get(0)).name();
+        sent.add(new Sent(name, client.migrate(new MigrationOperation.ImportEvents(own))));
+      });
       sentBytes = eventBytes;
       events.clear();
       eventBytes = 0;

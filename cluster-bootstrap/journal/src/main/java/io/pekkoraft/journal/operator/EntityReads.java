@@ -72,13 +72,12 @@ final class EntityReads {
                 request.text("prefix"),
                 request.text("after"),
                 limit + 1L))
-        .thenApply(
-            ids ->
-                ids.size() <= limit
-                    ? FieldTree.EMPTY.with("ids", ids)
-                    : FieldTree.EMPTY
-                        .with("ids", ids.subList(0, limit))
-                        .with("next", ids.get(limit - 1)));
+        .thenApply(ids ->
+            ids.size() <= limit
+                ? FieldTree.EMPTY.with("ids", ids)
+                : FieldTree.EMPTY
+                    .with("ids", ids.subList(0, limit))
+                    .with("next", ids.get(limit - 1)));
   }
 
   CompletionStage<FieldTree> events() {
@@ -92,13 +91,12 @@ final class EntityReads {
   private CompletionStage<FieldTree> show(JournalPage<StampedEvent> read) {
     return scope
         .each(read.items(), 1, event -> isFull() ? completedFuture(false) : add(event))
-        .thenApply(
-            added -> {
-              if (items.size() < read.items().size()) {
-                return page().with("next", read.items().get(items.size()).event().sequenceNr());
-              }
-              return read.atEnd() ? page() : page().with("next", read.next());
-            });
+        .thenApply(added -> {
+          if (items.size() < read.items().size()) {
+            return page().with("next", read.items().get(items.size()).event().sequenceNr());
+          }
+          return read.atEnd() ? page() : page().with("next", read.next());
+        });
   }
 
   private CompletionStage<Boolean> add(StampedEvent stored) {
@@ -121,17 +119,16 @@ final class EntityReads {
         .read(
             new PageQuery.SnapshotOf(id, SnapshotCriteria.ALL.withMaxSequenceNr(highest)),
             FirstPart::read)
-        .thenCompose(
-            found -> {
-              if (found.items().isEmpty()) {
-                return completedFuture(page());
-              }
-              FirstPart first = found.items().get(0);
-              long number = first.header().sequenceNr();
-              return isFull() || items.size() >= limit
-                  ? completedFuture(page().with("next", number))
-                  : add(first).thenCompose(added -> snapshotsFrom(number - 1, limit));
-            });
+        .thenCompose(found -> {
+          if (found.items().isEmpty()) {
+            return completedFuture(page());
+          }
+          FirstPart first = found.items().get(0);
+          long number = first.header().sequenceNr();
+          return isFull() || items.size() >= limit
+              ? completedFuture(page().with("next", number))
+              : add(first).thenCompose(added -> snapshotsFrom(number - 1, limit));
+        });
   }
 
   private CompletionStage<Boolean> add(FirstPart first) {
@@ -145,11 +142,8 @@ final class EntityReads {
     return scope
         .client(id)
         .loadSnapshot(id, SnapshotCriteria.exactly(header.sequenceNr()))
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? completedFuture(false)
-                    : add(item, found.get().snapshot().payload()));
+        .thenCompose(found ->
+            found.isEmpty() ? completedFuture(false) : add(item, found.get().snapshot().payload()));
   }
 
   CompletionStage<FieldTree> state() {
@@ -176,12 +170,11 @@ final class EntityReads {
         request
             .find("tag", String.class)
             .map(StampSelection::tag)
-            .orElseGet(
-                () ->
-                    StampSelection.slices(
-                        request.text("type"),
-                        (int) request.number("min"),
-                        (int) request.number("max")));
+            .orElseGet(() ->
+                StampSelection.slices(
+                    request.text("type"),
+                    (int) request.number("min"),
+                    (int) request.number("max")));
     return JournalInventory.lastStamp(scope.journal().clients(), selection)
         .thenApply(stamp -> FieldTree.EMPTY.with("offset", Stamps.offsetOf(stamp)));
   }
@@ -192,11 +185,10 @@ final class EntityReads {
 
   private CompletionStage<Boolean> add(FieldTree item, SerializedValue value) {
     return ValueText.addTo(item, value, scope)
-        .thenApply(
-            shown -> {
-              bytes += shown.encode().length;
-              return items.add(shown);
-            });
+        .thenApply(shown -> {
+          bytes += shown.encode().length;
+          return items.add(shown);
+        });
   }
 
   private boolean isFull() {

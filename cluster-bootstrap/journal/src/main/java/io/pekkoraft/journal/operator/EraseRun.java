@@ -93,40 +93,37 @@ final class EraseRun {
                     JournalInventory.requireUpgraded(scope.client(id))
                         .thenCompose(upgraded -> traces(id))))
         .thenCompose(this::deleteAll)
-        .thenCompose(
-            deleted ->
-                scope
-                    .limit()
-                    .bound(removeCopies())
-                    .handle(
-                        (done, failure) -> {
-                          if (failure != null) {
-                            unfinished.add(OperatorEndpoint.describe(failure));
-                          }
-                          return result();
-                        }));
+        .thenCompose(deleted ->
+            scope
+                .limit()
+                .bound(removeCopies())
+                .handle((done, failure) -> {
+                  if (failure != null) {
+                    unfinished.add(OperatorEndpoint.describe(failure));
+                  }
+                  return result();
+                }));
   }
 
   private CompletionStage<Traces> traces(String id) {
     JournalClient client = scope.client(id);
     return client
         .eventsOf(id, 1, Long.MAX_VALUE, 1, ReadConsistency.linearizable())
-        .thenCompose(
-            events ->
-                client
-                    .read(new PageQuery.SnapshotTraces(id), FieldInput::getFlag)
-                    .thenCombine(
-                        client.getState(id),
-                        (snapshots, state) -> {
-                          boolean hasSnapshot = snapshots.items().contains(true);
-                          return new Traces(
-                              events.last() > 0,
-                              !snapshots.items().isEmpty(),
-                              state.isPresent(),
-                              !events.items().isEmpty()
-                                  || hasSnapshot
-                                  || state.map(EntityState::value).isPresent());
-                        }));
+        .thenCompose(events ->
+            client
+                .read(new PageQuery.SnapshotTraces(id), FieldInput::getFlag)
+                .thenCombine(
+                    client.getState(id),
+                    (snapshots, state) -> {
+                      boolean hasSnapshot = snapshots.items().contains(true);
+                      return new Traces(
+                          events.last() > 0,
+                          !snapshots.items().isEmpty(),
+                          state.isPresent(),
+                          !events.items().isEmpty()
+                              || hasSnapshot
+                              || state.map(EntityState::value).isPresent());
+                    }));
   }
 
   private CompletionStage<List<Done>> deleteAll(List<Traces> found) {
@@ -135,14 +132,13 @@ final class EraseRun {
     return scope
         .each(ids, PARALLELISM, id -> delete(clients.of(id), id, found.get(ids.indexOf(id))))
         .whenComplete((done, failure) -> clients.close())
-        .exceptionallyCompose(
-            failure ->
-                failedFuture(
-                    new JournalAdminException(
-                        OperatorEndpoint.describe(failure)
-                            + " Some data may be deleted already. Keep the entities stopped, and"
-                            + " erase them again.",
-                        true)));
+        .exceptionallyCompose(failure ->
+            failedFuture(
+                new JournalAdminException(
+                    OperatorEndpoint.describe(failure)
+                        + " Some data may be deleted already. Keep the entities stopped, and"
+                        + " erase them again.",
+                    true)));
   }
 
   private CompletionStage<Done> delete(JournalClient client, String id, Traces traces) {
@@ -183,28 +179,25 @@ final class EraseRun {
 
   private CompletionStage<?> removeCopies() {
     return NodeSurvey.take(scope)
-        .thenCompose(
-            before ->
-                stopEntities(before)
-                    .thenCompose(done -> askHolders(before, OperatorJob.PURGE_STORES))
-                    .thenCompose(purged -> purgeLogs(before, purged))
-                    .thenCompose(done -> NodeSurvey.take(scope))
-                    .thenAccept(after -> noteMoves(before, after)))
-        .thenCompose(
-            done ->
-                scope.each(
-                    ids,
-                    PARALLELISM,
-                    id ->
-                        traces(id)
-                            .thenApply(
-                                now ->
-                                    now.hasData()
-                                        && unfinished.add(
-                                            "'"
-                                                + id
-                                                + "' was written again. Stop whatever sends"
-                                                + " commands to this entity."))));
+        .thenCompose(before ->
+            stopEntities(before)
+                .thenCompose(done -> askHolders(before, OperatorJob.PURGE_STORES))
+                .thenCompose(purged -> purgeLogs(before, purged))
+                .thenCompose(done -> NodeSurvey.take(scope))
+                .thenAccept(after -> noteMoves(before, after)))
+        .thenCompose(done ->
+            scope.each(
+                ids,
+                PARALLELISM,
+                id ->
+                    traces(id)
+                        .thenApply(now ->
+                            now.hasData()
+                                && unfinished.add(
+                                    "'"
+                                        + id
+                                        + "' was written again. Stop whatever sends"
+                                        + " commands to this entity."))));
   }
 
   /**
@@ -220,16 +213,14 @@ final class EraseRun {
     return scope
         .each(nodes, PARALLELISM, node -> stopEntitiesAt(survey, node))
         .thenCompose(done -> survey.missingClusterNodes())
-        .thenAccept(
-            missing ->
-                missing.stream()
-                    .filter(node -> !survey.allHolders().contains(node))
-                    .forEach(
-                        node ->
-                            unfinished.add(
-                                survey.whyMissing(node)
-                                    + " It may still run the entities. Restart it, or let the"
-                                    + " Cluster remove it.")));
+        .thenAccept(missing ->
+            missing.stream()
+                .filter(node -> !survey.allHolders().contains(node))
+                .forEach(node ->
+                    unfinished.add(
+                        survey.whyMissing(node)
+                            + " It may still run the entities. Restart it, or let the"
+                            + " Cluster remove it.")));
   }
 
   private CompletionStage<Boolean> stopEntitiesAt(NodeSurvey survey, String node) {
@@ -238,13 +229,12 @@ final class EraseRun {
     return scope
         .endpoint()
         .ask(node, OperatorJob.STOP_ENTITIES.request().with("ids", deleted), timeout)
-        .handle(
-            (answer, failure) ->
-                failure == null
-                    ? stopped.addAll(answer.texts("stopped"))
-                    : unfinished.add(
-                        "Node %s has not stopped the entities: %s"
-                            .formatted(survey.nameOf(node), OperatorEndpoint.describe(failure))));
+        .handle((answer, failure) ->
+            failure == null
+                ? stopped.addAll(answer.texts("stopped"))
+                : unfinished.add(
+                    "Node %s has not stopped the entities: %s"
+                        .formatted(survey.nameOf(node), OperatorEndpoint.describe(failure))));
   }
 
   private CompletionStage<Void> purgeLogs(NodeSurvey survey, List<String> purged) {
@@ -275,22 +265,19 @@ final class EraseRun {
             report.text("address"),
             job.request().with("groups", groups),
             scope.limit().leftWithMargin())
-        .handle(
-            (answer, failure) -> {
-              if (failure != null) {
-                unfinished.add(
-                    "Node %s has not rewritten its %s: %s"
-                        .formatted(
-                            node,
-                            job == OperatorJob.PURGE_LOG ? "log" : "store",
-                            OperatorEndpoint.describe(failure)));
-                return Optional.empty();
-              }
-              answer
-                  .texts("leftovers")
-                  .forEach(text -> unfinished.add("Node " + node + ": " + text));
-              return Optional.of(node);
-            });
+        .handle((answer, failure) -> {
+          if (failure != null) {
+            unfinished.add(
+                "Node %s has not rewritten its %s: %s"
+                    .formatted(
+                        node,
+                        job == OperatorJob.PURGE_LOG ? "log" : "store",
+                        OperatorEndpoint.describe(failure)));
+            return Optional.empty();
+          }
+          answer.texts("leftovers").forEach(text -> unfinished.add("Node " + node + ": " + text));
+          return Optional.of(node);
+        });
   }
 
   private void noteMoves(NodeSurvey before, NodeSurvey after) {

@@ -123,10 +123,9 @@ final class LocalReport {
           CompletableFuture.supplyAsync(this::findLastBackup, Completions.of(system).executor());
     }
     return Deadlines.complete(system, backupSearch.copy(), BACKUPS_WITHIN, Optional::empty)
-        .thenApply(
-            found ->
-                Stream.concat(found.stream(), FetchedBackups.of(system).last().stream())
-                    .max(Comparator.naturalOrder()));
+        .thenApply(found ->
+            Stream.concat(found.stream(), FetchedBackups.of(system).last().stream())
+                .max(Comparator.naturalOrder()));
   }
 
   private Optional<Instant> findLastBackup() {

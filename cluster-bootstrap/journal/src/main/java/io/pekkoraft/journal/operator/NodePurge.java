@@ -116,11 +116,10 @@ final class NodePurge {
             partitions.size(),
             partition -> drop(wal, partition, highestWritten(wal, partition)))
         .thenCompose(dropped -> limit.bound(wal.scrub()))
-        .thenApply(
-            setAside -> {
-              setAside.forEach(name -> noteCopy("The log's file " + name));
-              return result();
-            });
+        .thenApply(setAside -> {
+          setAside.forEach(name -> noteCopy("The log's file " + name));
+          return result();
+        });
   }
 
   /**
@@ -129,13 +128,12 @@ final class NodePurge {
    */
   private static Map<String, Long> highestWritten(WalStore wal, JournalPartition partition) {
     Map<String, Long> marks = new TreeMap<>();
-    wal.forEachId(
-        (id, highest, deletedTo) -> {
-          if (JournalSettings.isPersistenceId(id)
-              && JournalSettings.groupOf(id).equals(partition.name())) {
-            marks.put(id, highest);
-          }
-        });
+    wal.forEachId((id, highest, deletedTo) -> {
+      if (JournalSettings.isPersistenceId(id)
+          && JournalSettings.groupOf(id).equals(partition.name())) {
+        marks.put(id, highest);
+      }
+    });
     return marks;
   }
 
@@ -154,24 +152,22 @@ final class NodePurge {
         .thenComposeAsync(
             wasCut -> {
               Map<String, Boolean> grows = new TreeMap<>();
-              wal.forEachId(
-                  (id, highest, deletedTo) -> {
-                    long mark = marks.getOrDefault(id, 0L);
-                    if (deletedTo < mark) {
-                      grows.put(id, highest > mark);
-                    }
-                  });
+              wal.forEachId((id, highest, deletedTo) -> {
+                long mark = marks.getOrDefault(id, 0L);
+                if (deletedTo < mark) {
+                  grows.put(id, highest > mark);
+                }
+              });
               if (!wasCut || grows.containsValue(true)) {
                 return drop(wal, partition, marks);
               }
               grows.keySet().stream()
                   .filter(id -> !isErased(wal, id))
-                  .forEach(
-                      id ->
-                          leftovers.add(
-                              "Its write-ahead log keeps the entries of an earlier member ("
-                                  + id
-                                  + "). Replace the node's data directory."));
+                  .forEach(id ->
+                      leftovers.add(
+                          "Its write-ahead log keeps the entries of an earlier member ("
+                              + id
+                              + "). Replace the node's data directory."));
               return completedFuture(Done.done());
             },
             scope.mayBlock());
@@ -206,11 +202,10 @@ final class NodePurge {
   private <T> CompletionStage<T> afterPause(T value) {
     return ClientScheduler.of(scope.system())
         .sleep(PAUSE)
-        .thenCompose(
-            slept ->
-                slept
-                    ? completedFuture(value)
-                    : failedFuture(new IllegalStateException("The node is shutting down.")));
+        .thenCompose(slept ->
+            slept
+                ? completedFuture(value)
+                : failedFuture(new IllegalStateException("The node is shutting down.")));
   }
 
   private FieldTree result() {

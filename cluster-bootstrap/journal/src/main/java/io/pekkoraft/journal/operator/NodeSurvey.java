@@ -67,14 +67,13 @@ final class NodeSurvey {
         .endpoint()
         .ask(process, OperatorJob.REPORT.request(), timeout())
         .exceptionally(failure -> noteMissing(process, failure))
-        .thenCompose(
-            report -> {
-              if (!report.text("journal").equals(LocalReport.identityOf(scope.journal()))) {
-                return askAll(List.of());
-              }
-              reports.put(process, report);
-              return askAll(report.texts("peers"));
-            })
+        .thenCompose(report -> {
+          if (!report.text("journal").equals(LocalReport.identityOf(scope.journal()))) {
+            return askAll(List.of());
+          }
+          reports.put(process, report);
+          return askAll(report.texts("peers"));
+        })
         .toCompletableFuture();
   }
 
@@ -152,11 +151,10 @@ final class NodeSurvey {
 
   private Stream<FieldTree> replicas(String group) {
     return reports().stream()
-        .flatMap(
-            report ->
-                report.trees("replicas").stream()
-                    .filter(it -> it.text("group").equals(group))
-                    .map(it -> it.with("node", report.text("id"))));
+        .flatMap(report ->
+            report.trees("replicas").stream()
+                .filter(it -> it.text("group").equals(group))
+                .map(it -> it.with("node", report.text("id"))));
   }
 
   /**

@@ -84,11 +84,10 @@ public final class OperatorEndpoint implements Extension {
     ActorRef<OperatorMessage> unused =
         Transport.of(system)
             .start(
-                Behaviors.receiveMessage(
-                    message -> {
-                      onMessage(message);
-                      return Behaviors.same();
-                    }),
+                Behaviors.receiveMessage(message -> {
+                  onMessage(message);
+                  return Behaviors.same();
+                }),
                 NAME,
                 Props.empty(),
                 OperatorMessage.class,
@@ -230,20 +229,17 @@ public final class OperatorEndpoint implements Extension {
     }
     var unused =
         ask(own, request, timeout)
-            .handle(
-                (answer, failure) ->
-                    failure == null
-                        ? message(call, Kind.DONE, answer)
-                        : failed(call, explained(failure, request)))
-            .thenAccept(
-                answer -> {
-                  answers.put(call, answer);
-                  reply(call, answer);
-                  // Paged results are not kept: they are large, and can safely be read again.
-                  boolean isPage = request.fields().containsKey("limit");
-                  scheduler.schedule(
-                      isPage ? Duration.ZERO : KEEP_RESULT, () -> answers.remove(call));
-                });
+            .handle((answer, failure) ->
+                failure == null
+                    ? message(call, Kind.DONE, answer)
+                    : failed(call, explained(failure, request)))
+            .thenAccept(answer -> {
+              answers.put(call, answer);
+              reply(call, answer);
+              // Paged results are not kept: they are large, and can safely be read again.
+              boolean isPage = request.fields().containsKey("limit");
+              scheduler.schedule(isPage ? Duration.ZERO : KEEP_RESULT, () -> answers.remove(call));
+            });
   }
 
   private OperatorMessage failed(Call call, JournalAdminException failure) {

@@ -34,10 +34,9 @@ public enum OperatorJob {
     return Stream.of(values())
         .filter(job -> job.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new JournalAdminException(
-                    "This node does not know the request " + name + ". Upgrade it.", false));
+        .orElseThrow(() ->
+            new JournalAdminException(
+                "This node does not know the request " + name + ". Upgrade it.", false));
   }
 
   boolean changesData() {

@@ -68,11 +68,10 @@ final class ProjectionChange {
     }
     return RequestScope.beforeChange(
             JournalInventory.requireUpgraded(scope.client(name.persistenceId())))
-        .thenCompose(
-            upgraded ->
-                (running != null && job != OperatorJob.PAUSE) || request.flag("forwarded")
-                    ? changeHere()
-                    : NodeSurvey.take(scope).thenCompose(this::forward));
+        .thenCompose(upgraded ->
+            (running != null && job != OperatorJob.PAUSE) || request.flag("forwarded")
+                ? changeHere()
+                : NodeSurvey.take(scope).thenCompose(this::forward));
   }
 
   private CompletionStage<FieldTree> forward(NodeSurvey survey) {
@@ -103,18 +102,17 @@ final class ProjectionChange {
     Duration patience = pauses ? scope.limit().left().dividedBy(2) : HANDLER_TIMEOUT;
     CompletionStage<Done> changed =
         running == null ? change() : running.whileStopped(this::change, moves(), patience);
-    return changed.thenApply(
-        done -> {
-          if (pauses && running == null) {
-            throw new JournalAdminException(
-                storedBut()
-                    + "no node that answers runs it. If it runs nowhere, nothing more is needed."
-                    + " Otherwise its handler may still be working: stop its node, or pause it"
-                    + " again when the node answers.",
-                true);
-          }
-          return FieldTree.EMPTY;
-        });
+    return changed.thenApply(done -> {
+      if (pauses && running == null) {
+        throw new JournalAdminException(
+            storedBut()
+                + "no node that answers runs it. If it runs nowhere, nothing more is needed."
+                + " Otherwise its handler may still be working: stop its node, or pause it"
+                + " again when the node answers.",
+            true);
+      }
+      return FieldTree.EMPTY;
+    });
   }
 
   /**
@@ -171,24 +169,22 @@ final class ProjectionChange {
 
   private CompletionStage<Done> change() {
     return RequestScope.beforeChange(StoredOffset.read(scope, name).thenCompose(this::changed))
-        .thenCompose(
-            next -> {
-              scope.limit().check();
-              return next.write(scope, name).thenApply(written -> next);
-            })
-        .thenApply(
-            next -> {
-              if (running != null && !moves()) {
-                watch.progressOf(name).saved(next.revision() + 1);
-              }
-              LOG.info(
-                  "The projection {} was changed on request: {} {}",
-                  Printable.of(name),
-                  job,
-                  request.find("offset", Object.class).orElse(""));
-              warnIfRebuiltWithoutPause(next);
-              return Done.done();
-            });
+        .thenCompose(next -> {
+          scope.limit().check();
+          return next.write(scope, name).thenApply(written -> next);
+        })
+        .thenApply(next -> {
+          if (running != null && !moves()) {
+            watch.progressOf(name).saved(next.revision() + 1);
+          }
+          LOG.info(
+              "The projection {} was changed on request: {} {}",
+              Printable.of(name),
+              job,
+              request.find("offset", Object.class).orElse(""));
+          warnIfRebuiltWithoutPause(next);
+          return Done.done();
+        });
   }
 
   /** A reset without a pause is not refused, because it is harmless unless the model is emptied. */
@@ -221,13 +217,12 @@ final class ProjectionChange {
   private CompletionStage<StoredOffset> moved(StoredOffset stored, Object offset) {
     return stored
         .deserialize(scope)
-        .thenCompose(
-            old -> {
-              if (old.isPresent() && (old.get() instanceof Offset) != (offset instanceof Offset)) {
-                throw refusal("has offsets of its own type. Use RaftProjection.updateOffset.");
-              }
-              return scope.payloads().serialize(offset).thenApply(stored::with);
-            });
+        .thenCompose(old -> {
+          if (old.isPresent() && (old.get() instanceof Offset) != (offset instanceof Offset)) {
+            throw refusal("has offsets of its own type. Use RaftProjection.updateOffset.");
+          }
+          return scope.payloads().serialize(offset).thenApply(stored::with);
+        });
   }
 
   private CompletionStage<Offset> checked(long offset) {
@@ -235,14 +230,13 @@ final class ProjectionChange {
         .journal()
         .clients()
         .lastStamp()
-        .thenApply(
-            last -> {
-              if (offset < 0 || Stamps.passedBy(offset) > last) {
-                throw refusal(
-                    "cannot continue from " + offset + ", which is no offset of this journal.");
-              }
-              return Offset.sequence(offset);
-            });
+        .thenApply(last -> {
+          if (offset < 0 || Stamps.passedBy(offset) > last) {
+            throw refusal(
+                "cannot continue from " + offset + ", which is no offset of this journal.");
+          }
+          return Offset.sequence(offset);
+        });
   }
 
   private CompletionStage<Object> afterFailingEvent(StoredOffset stored) {
@@ -266,11 +260,8 @@ final class ProjectionChange {
     return scope
         .client(id)
         .eventsOf(id, at.number(), at.number(), 1, ReadConsistency.linearizable())
-        .thenApply(
-            page ->
-                page.items().isEmpty()
-                    ? offset
-                    : afterAllParts(offset, page.items().get(0).stamp()));
+        .thenApply(page ->
+            page.items().isEmpty() ? offset : afterAllParts(offset, page.items().get(0).stamp()));
   }
 
   /**

@@ -34,12 +34,11 @@ record ProjectionList(RequestScope scope) {
             "failingEvent",
             progress
                 .stuckAt()
-                .map(
-                    at ->
-                        FieldTree.EMPTY
-                            .with("persistenceId", at.persistenceId())
-                            .with("number", at.number())
-                            .with("offset", ValueText.ofOffset(at.offset()))));
+                .map(at ->
+                    FieldTree.EMPTY
+                        .with("persistenceId", at.persistenceId())
+                        .with("number", at.number())
+                        .with("offset", ValueText.ofOffset(at.offset()))));
   }
 
   private static FieldTree named(ProjectionName name) {
@@ -78,15 +77,13 @@ record ProjectionList(RequestScope scope) {
 
   private CompletionStage<FieldTree> withOffset(FieldTree projection) {
     return StoredOffset.read(scope, nameIn(projection))
-        .thenCompose(
-            stored ->
-                stored
-                    .deserialize(scope)
-                    .exceptionally(failure -> Optional.of("unreadable"))
-                    .thenApply(
-                        offset ->
-                            projection
-                                .with("paused", stored.isPaused())
-                                .with("offset", offset.map(ValueText::ofOffset))));
+        .thenCompose(stored ->
+            stored
+                .deserialize(scope)
+                .exceptionally(failure -> Optional.of("unreadable"))
+                .thenApply(offset ->
+                    projection
+                        .with("paused", stored.isPaused())
+                        .with("offset", offset.map(ValueText::ofOffset))));
   }
 }

@@ -41,9 +41,8 @@ record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit l
    * that nothing was changed.
    */
   static <T> CompletionStage<T> beforeChange(CompletionStage<T> step) {
-    return step.exceptionallyCompose(
-        failure ->
-            failedFuture(new JournalAdminException(OperatorEndpoint.describe(failure), false)));
+    return step.exceptionallyCompose(failure ->
+        failedFuture(new JournalAdminException(OperatorEndpoint.describe(failure), false)));
   }
 
   /** Runs a step for each item with the given parallelism. No step starts after the deadline. */
@@ -65,11 +64,10 @@ record RequestScope(JournalGroup journal, OperatorEndpoint endpoint, TimeLimit l
    */
   <T> CompletionStage<List<T>> run(Source<T, ?> source) {
     return source
-        .map(
-            item -> {
-              limit.check();
-              return item;
-            })
+        .map(item -> {
+          limit.check();
+          return item;
+        })
         .runWith(Sink.<T>seq(), system())
         .thenApplyAsync(all -> all, system().executionContext());
   }

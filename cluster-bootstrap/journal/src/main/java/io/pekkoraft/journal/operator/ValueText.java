@@ -76,14 +76,13 @@ final class ValueText {
                     .orElseGet(() -> withText(item, textOf(object)))
                     .with("type", object.getClass().getName()),
             scope.mayBlock())
-        .exceptionally(
-            failure ->
-                withText(item, json.orElseGet(() -> new String(value.bytes(), UTF_8)))
-                    .with("type", value.manifest())
-                    .with(
-                        "problem",
-                        "The serializer %d cannot read it: %s"
-                            .formatted(value.serializerId(), brief(ScalaFutures.cause(failure)))));
+        .exceptionally(failure ->
+            withText(item, json.orElseGet(() -> new String(value.bytes(), UTF_8)))
+                .with("type", value.manifest())
+                .with(
+                    "problem",
+                    "The serializer %d cannot read it: %s"
+                        .formatted(value.serializerId(), brief(ScalaFutures.cause(failure)))));
   }
 
   private static String textOf(Object object) {

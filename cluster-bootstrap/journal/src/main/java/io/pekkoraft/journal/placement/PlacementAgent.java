@@ -105,11 +105,10 @@ public final class PlacementAgent {
                         .map(this::follow)
                         .orElseGet(() -> CompletableFuture.completedFuture(BUSY_PAUSE)),
                 here.mayBlock())
-            .exceptionally(
-                failure -> {
-                  LOG.warn("A round of the journal's placement has failed: {}", failure.toString());
-                  return IDLE_PAUSE;
-                })
+            .exceptionally(failure -> {
+              LOG.warn("A round of the journal's placement has failed: {}", failure.toString());
+              return IDLE_PAUSE;
+            })
             .thenAccept(pause -> scheduler.schedule(pause, this::round));
   }
 
@@ -191,13 +190,12 @@ public final class PlacementAgent {
     boolean isIdle = next.equals(table) && next.move() == null && !isFounding();
     return client
         .replace(table, next, TIMEOUT)
-        .thenApply(
-            isReplaced -> {
-              if (isReplaced && !Objects.equals(table.move(), next.move())) {
-                logChange(table.move(), next);
-              }
-              return isIdle ? IDLE_PAUSE : BUSY_PAUSE;
-            });
+        .thenApply(isReplaced -> {
+          if (isReplaced && !Objects.equals(table.move(), next.move())) {
+            logChange(table.move(), next);
+          }
+          return isIdle ? IDLE_PAUSE : BUSY_PAUSE;
+        });
   }
 
   private static void logChange(@Nullable Move ended, PlacementTable next) {

@@ -36,11 +36,10 @@ record RemovalCheck(RemoteAdmin admin, AddressBook book) {
   private CompletionStage<Boolean> ask(String address, RaftStatus own, boolean hasLog) {
     return admin
         .ask(address, new RemoteQuestion.Status(own.group().group()), TIMEOUT)
-        .thenCompose(
-            answer ->
-                answer instanceof RemoteAnswer.Status other && excludes(other.status(), own, hasLog)
-                    ? isCommitted(address, other.status())
-                    : CompletableFuture.completedFuture(false))
+        .thenCompose(answer ->
+            answer instanceof RemoteAnswer.Status other && excludes(other.status(), own, hasLog)
+                ? isCommitted(address, other.status())
+                : CompletableFuture.completedFuture(false))
         .exceptionally(silent -> false);
   }
 

@@ -49,10 +49,9 @@ record ReplicaCheck(RemoteAdmin admin, AddressBook book) {
     }
     return admin
         .ask(address, new RemoteQuestion.Status(leader.group().group()), TIMEOUT)
-        .handle(
-            (answer, silent) ->
-                answer instanceof RemoteAnswer.Status other
-                    && other.status().node().equals(id)
-                    && RaftHealth.of(other.status()).ready());
+        .handle((answer, silent) ->
+            answer instanceof RemoteAnswer.Status other
+                && other.status().node().equals(id)
+                && RaftHealth.of(other.status()).ready());
   }
 }

@@ -245,11 +245,8 @@ final class ReplicaKeeper {
   CompletionStage<RaftHealth> health(boolean trustsDisk) {
     return status()
         .thenApply(own -> trustsDisk && own.isEmpty() ? RaftHealth.GOOD : health(own))
-        .thenApply(
-            own ->
-                own.ready()
-                    ? own
-                    : new RaftHealth(own.alive(), false, name() + ": " + own.reason()));
+        .thenApply(own ->
+            own.ready() ? own : new RaftHealth(own.alive(), false, name() + ": " + own.reason()));
   }
 
   private RaftHealth health(Optional<RaftStatus> own) {
@@ -260,12 +257,11 @@ final class ReplicaKeeper {
       return RaftHealth.GOOD;
     }
     return own.map(RaftHealth::of)
-        .orElseGet(
-            () ->
-                new RaftHealth(
-                    true,
-                    false,
-                    "this node has not started its replica, or does not know yet whether it has"
-                        + " one"));
+        .orElseGet(() ->
+            new RaftHealth(
+                true,
+                false,
+                "this node has not started its replica, or does not know yet whether it has"
+                    + " one"));
   }
 }

@@ -27,11 +27,10 @@ public record TableClient(RaftClient group, ClientScheduler scheduler) {
   CompletionStage<Optional<PlacementTable>> read(Duration timeout) {
     return group
         .read(new byte[0], ReadConsistency.linearizable(), timeout)
-        .thenApply(
-            outcome ->
-                outcome instanceof ReadOutcome.Answered answered
-                    ? Optional.of(TableFormat.decode(answered.answer()))
-                    : Optional.empty());
+        .thenApply(outcome ->
+            outcome instanceof ReadOutcome.Answered answered
+                ? Optional.of(TableFormat.decode(answered.answer()))
+                : Optional.empty());
   }
 
   /**
@@ -44,9 +43,8 @@ public record TableClient(RaftClient group, ClientScheduler scheduler) {
     }
     return group
         .propose(PlacementMachine.replace(expected, next), timeout)
-        .thenApply(
-            outcome ->
-                outcome instanceof Outcome.Committed committed && committed.result()[0] == 1);
+        .thenApply(outcome ->
+            outcome instanceof Outcome.Committed committed && committed.result()[0] == 1);
   }
 
   /**
@@ -68,17 +66,16 @@ public record TableClient(RaftClient group, ClientScheduler scheduler) {
     long endNanos = scheduler.monotonicNanos() + timeout.toNanos();
     return group
         .read(new byte[0], ReadConsistency.linearizable(), timeout)
-        .thenCompose(
-            read -> {
-              if (!(read instanceof ReadOutcome.Answered answered)) {
-                return CompletableFuture.completedFuture(((ReadOutcome.Refused) read).why());
-              }
-              PlacementTable present = TableFormat.decode(answered.answer());
-              PlacementTable next = change.apply(present);
-              Outcome done = new Outcome.Committed(answered.index(), TableFormat.encode(next));
-              Duration left = Duration.ofNanos(Math.max(0, endNanos - scheduler.monotonicNanos()));
-              return replace(present, next, left).thenApply(isDone -> isDone ? done : NOT_REPLACED);
-            });
+        .thenCompose(read -> {
+          if (!(read instanceof ReadOutcome.Answered answered)) {
+            return CompletableFuture.completedFuture(((ReadOutcome.Refused) read).why());
+          }
+          PlacementTable present = TableFormat.decode(answered.answer());
+          PlacementTable next = change.apply(present);
+          Outcome done = new Outcome.Committed(answered.index(), TableFormat.encode(next));
+          Duration left = Duration.ofNanos(Math.max(0, endNanos - scheduler.monotonicNanos()));
+          return replace(present, next, left).thenApply(isDone -> isDone ? done : NOT_REPLACED);
+        });
   }
 
   private static CompletionStage<PlacementTable> tableOf(Outcome outcome) {

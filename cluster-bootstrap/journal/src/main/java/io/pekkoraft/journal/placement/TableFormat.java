@@ -27,14 +27,12 @@ final class TableFormat {
     List<Line> lines = new ArrayList<>();
     table
         .nodes()
-        .forEach(
-            (id, node) ->
-                lines.add(line("node", id, node.zone(), node.replicas(), node.isRetired())));
+        .forEach((id, node) ->
+            lines.add(line("node", id, node.zone(), node.replicas(), node.isRetired())));
     table
         .partitions()
-        .forEach(
-            (name, replicas) ->
-                lines.add(line("partition", name, replicas.epoch(), joined(replicas.holders()))));
+        .forEach((name, replicas) ->
+            lines.add(line("partition", name, replicas.epoch(), joined(replicas.holders()))));
     Move move = table.move();
     if (move != null) {
       lines.add(

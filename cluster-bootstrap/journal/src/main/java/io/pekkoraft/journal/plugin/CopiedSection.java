@@ -84,15 +84,14 @@ public final class CopiedSection {
     Map<String, String> changed = new TreeMap<>();
     journal
         .root()
-        .forEach(
-            (key, value) -> {
-              ConfigValue copied = copy.root().get(key);
-              boolean isPlugin =
-                  value.valueType() == ConfigValueType.OBJECT && journal.hasPath(key + ".class");
-              if (!isPlugin && copied != null && !copied.equals(value)) {
-                changed.put(key, path + "." + key);
-              }
-            });
+        .forEach((key, value) -> {
+          ConfigValue copied = copy.root().get(key);
+          boolean isPlugin =
+              value.valueType() == ConfigValueType.OBJECT && journal.hasPath(key + ".class");
+          if (!isPlugin && copied != null && !copied.equals(value)) {
+            changed.put(key, path + "." + key);
+          }
+        });
     return changed;
   }
 }

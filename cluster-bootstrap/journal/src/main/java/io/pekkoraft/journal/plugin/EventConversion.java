@@ -55,17 +55,16 @@ public final class EventConversion {
     CompletableFuture<PersistentRepr> event =
         payloads
             .deserialize(stored.payload())
-            .thenApply(
-                payload ->
-                    PersistentRepr.apply(
-                            payload,
-                            stored.sequenceNr(),
-                            persistenceId,
-                            stored.adapterManifest(),
-                            false,
-                            ActorRef.noSender(),
-                            stored.writer())
-                        .withTimestamp(stored.timestamp()));
+            .thenApply(payload ->
+                PersistentRepr.apply(
+                        payload,
+                        stored.sequenceNr(),
+                        persistenceId,
+                        stored.adapterManifest(),
+                        false,
+                        ActorRef.noSender(),
+                        stored.writer())
+                    .withTimestamp(stored.timestamp()));
     SerializedValue metadata = stored.metadata();
     return metadata == null
         ? event

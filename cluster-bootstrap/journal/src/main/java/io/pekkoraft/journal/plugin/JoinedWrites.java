@@ -93,17 +93,16 @@ final class JoinedWrites {
       Write write = writes.get(i);
       boolean isLast = i == writes.size() - 1;
       all =
-          all.thenCompose(
-              before -> {
-                var stored =
-                    clients
-                        .of(write.id())
-                        .write(write.id(), write.follows(), write.events(), afterBurst);
-                if (isLast) {
-                  allSent.run();
-                }
-                return stored;
-              });
+          all.thenCompose(before -> {
+            var stored =
+                clients
+                    .of(write.id())
+                    .write(write.id(), write.follows(), write.events(), afterBurst);
+            if (isLast) {
+              allSent.run();
+            }
+            return stored;
+          });
     }
     return all;
   }

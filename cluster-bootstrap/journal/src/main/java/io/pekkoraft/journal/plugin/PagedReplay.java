@@ -119,11 +119,10 @@ final class PagedReplay {
     var unused =
         stage
             .thenAcceptAsync(next, executor)
-            .exceptionally(
-                failure -> {
-                  done.completeExceptionally(failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              done.completeExceptionally(failure);
+              return null;
+            });
   }
 
   private CompletionStage<Void> check(JournalPage<StampedEvent> page, long from, boolean isFirst) {
@@ -143,12 +142,11 @@ final class PagedReplay {
     // covers.
     return client
         .loadSnapshot(id, snapshots.notBelow(from))
-        .thenAccept(
-            newer -> {
-              if (newer.isPresent()) {
-                throw overtaken();
-              }
-            });
+        .thenAccept(newer -> {
+          if (newer.isPresent()) {
+            throw overtaken();
+          }
+        });
   }
 
   static JournalRequestException restoredDuringRecovery(String id) {

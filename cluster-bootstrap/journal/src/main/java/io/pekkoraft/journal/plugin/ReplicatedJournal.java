@@ -132,14 +132,13 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     }
     var unused =
         write(asked.persistentActor(), CollectionConverters.asJava(adapted))
-            .whenComplete(
-                (rejections, failure) -> {
-                  if (failure == null) {
-                    replies.written(asked, rejections);
-                  } else {
-                    replies.failed(asked, ScalaFutures.cause(failure));
-                  }
-                });
+            .whenComplete((rejections, failure) -> {
+              if (failure == null) {
+                replies.written(asked, rejections);
+              } else {
+                replies.failed(asked, ScalaFutures.cause(failure));
+              }
+            });
   }
 
   /**
@@ -264,29 +263,27 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     return ScalaFutures.of(
         turns
             .send(persistenceId, () -> client(persistenceId).open(persistenceId, afterMailbox))
-            .thenApply(
-                highest -> {
-                  long epoch = client(persistenceId).epoch();
-                  if (loaded.isOutdated(persistenceId, ofSnapshot, epoch)) {
-                    throw PagedReplay.restoredDuringRecovery(persistenceId);
-                  }
-                  if (recovery != null) {
-                    epochs.recovered(recovery.persistentActor(), persistenceId, epoch);
-                  }
-                  JournalGroup.of(system).outlived().noteRecovery(persistenceId);
-                  return highest;
-                })
-            .whenComplete(
-                (highest, failure) -> {
-                  if (failure == null) {
-                    skipped.skip(persistenceId, SkippedNumbers.NEXT_WRITER, highest, ofSnapshot);
-                  }
-                  if (failure != null || highest <= ofSnapshot) {
-                    loaded.take(persistenceId, ofSnapshot); // no replay follows
-                  } else if (recovery != null && recovery.toSequenceNr() > ofSnapshot) {
-                    recovering.add(persistenceId, recovery.persistentActor());
-                  }
-                }));
+            .thenApply(highest -> {
+              long epoch = client(persistenceId).epoch();
+              if (loaded.isOutdated(persistenceId, ofSnapshot, epoch)) {
+                throw PagedReplay.restoredDuringRecovery(persistenceId);
+              }
+              if (recovery != null) {
+                epochs.recovered(recovery.persistentActor(), persistenceId, epoch);
+              }
+              JournalGroup.of(system).outlived().noteRecovery(persistenceId);
+              return highest;
+            })
+            .whenComplete((highest, failure) -> {
+              if (failure == null) {
+                skipped.skip(persistenceId, SkippedNumbers.NEXT_WRITER, highest, ofSnapshot);
+              }
+              if (failure != null || highest <= ofSnapshot) {
+                loaded.take(persistenceId, ofSnapshot); // no replay follows
+              } else if (recovery != null && recovery.toSequenceNr() > ofSnapshot) {
+                recovering.add(persistenceId, recovery.persistentActor());
+              }
+            }));
   }
 
   @Override

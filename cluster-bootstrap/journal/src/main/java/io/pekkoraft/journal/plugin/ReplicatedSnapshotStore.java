@@ -99,11 +99,10 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
     EntitySnapshot stored = found.get().snapshot();
     CompletableFuture<SelectedSnapshot> converted = convert(id, stored);
     return (isOptional ? converted : failing.watch(id, converted))
-        .thenApply(
-            selected -> {
-              loaded.add(id, stored.sequenceNr(), wanted, found.get().epoch());
-              return Optional.of(selected);
-            });
+        .thenApply(selected -> {
+          loaded.add(id, stored.sequenceNr(), wanted, found.get().epoch());
+          return Optional.of(selected);
+        });
   }
 
   @Override

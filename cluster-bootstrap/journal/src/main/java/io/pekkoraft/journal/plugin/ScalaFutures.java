@@ -14,14 +14,13 @@ public final class ScalaFutures {
   public static <T> Future<T> of(CompletionStage<T> stage) {
     Promise<T> promise = Futures.promise();
     var unused =
-        stage.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                promise.success(value);
-              } else {
-                promise.failure(cause(failure));
-              }
-            });
+        stage.whenComplete((value, failure) -> {
+          if (failure == null) {
+            promise.success(value);
+          } else {
+            promise.failure(cause(failure));
+          }
+        });
     return promise.future();
   }
 

@@ -78,11 +78,10 @@ final class StateRequests<A> {
     JournalGroup.of(system).outlived().noteRecovery(id);
     return client
         .getState(id)
-        .thenCompose(
-            found ->
-                found.isPresent() && failedDeletions.obstructs(id, found.get().revision())
-                    ? storeAgain(client, found.get())
-                    : CompletableFuture.completedFuture(found));
+        .thenCompose(found ->
+            found.isPresent() && failedDeletions.obstructs(id, found.get().revision())
+                ? storeAgain(client, found.get())
+                : CompletableFuture.completedFuture(found));
   }
 
   /**
@@ -104,15 +103,13 @@ final class StateRequests<A> {
             : client.upsertState(id, revision + 1, value, state.tag());
     return stored
         .handle((done, failure) -> failure == null || isConflict(ScalaFutures.cause(failure)))
-        .thenCompose(
-            isReplaced -> {
-              if (!isReplaced) {
-                return CompletableFuture.completedFuture(
-                    Optional.of(state)); // the read still succeeds
-              }
-              failedDeletions.remove(id, revision);
-              return read(client, id);
-            });
+        .thenCompose(isReplaced -> {
+          if (!isReplaced) {
+            return CompletableFuture.completedFuture(Optional.of(state)); // the read still succeeds
+          }
+          failedDeletions.remove(id, revision);
+          return read(client, id);
+        });
   }
 
   /**
@@ -216,24 +213,23 @@ final class StateRequests<A> {
 
   private CompletionStage<Done> insist(String id, long revision, Supplier<JournalClient> client) {
     return send(id, revision, client)
-        .handle(
-            (done, failure) -> {
-              if (failure != null
-                  && ScalaFutures.cause(failure) instanceof JournalRequestException late
-                  && (late.reason() == Reason.UNAVAILABLE || late.reason() == Reason.OVERLOADED)) {
-                repeat(id, revision);
-                throw new JournalRequestException(
-                    late.reason(),
-                    true,
-                    "The journal is unavailable or overloaded, so this node goes on deleting '%s'."
-                        .formatted(id));
-              }
-              beingDeleted.remove(id);
-              if (failure != null) {
-                JournalGroup.of(system).outlived().stopAfterFailedDeletion(id);
-              }
-              return outcome(id, revision, failure);
-            });
+        .handle((done, failure) -> {
+          if (failure != null
+              && ScalaFutures.cause(failure) instanceof JournalRequestException late
+              && (late.reason() == Reason.UNAVAILABLE || late.reason() == Reason.OVERLOADED)) {
+            repeat(id, revision);
+            throw new JournalRequestException(
+                late.reason(),
+                true,
+                "The journal is unavailable or overloaded, so this node goes on deleting '%s'."
+                    .formatted(id));
+          }
+          beingDeleted.remove(id);
+          if (failure != null) {
+            JournalGroup.of(system).outlived().stopAfterFailedDeletion(id);
+          }
+          return outcome(id, revision, failure);
+        });
   }
 
   /**
@@ -252,11 +248,10 @@ final class StateRequests<A> {
             notUsed ->
                 ClientScheduler.of(system)
                     .sleep(REPEAT_AFTER)
-                    .thenCompose(
-                        isRunning ->
-                            isRunning
-                                ? insist(id, revision, () -> client(id))
-                                : CompletableFuture.completedFuture(Done.done())));
+                    .thenCompose(isRunning ->
+                        isRunning
+                            ? insist(id, revision, () -> client(id))
+                            : CompletableFuture.completedFuture(Done.done())));
   }
 
   private static CompletionStage<Void> send(

@@ -44,12 +44,11 @@ final class Turns {
     return take(
         id,
         sent ->
-            value.thenCompose(
-                ready -> {
-                  CompletionStage<T> result = request.apply(ready);
-                  sent.run();
-                  return result;
-                }));
+            value.thenCompose(ready -> {
+              CompletionStage<T> result = request.apply(ready);
+              sent.run();
+              return result;
+            }));
   }
 
   /**

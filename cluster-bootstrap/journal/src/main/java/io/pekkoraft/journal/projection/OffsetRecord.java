@@ -61,18 +61,16 @@ public final class OffsetRecord<O> {
         .map(SourceEpoch::begin)
         .orElse(NOTHING_TO_DO)
         .thenCompose(begun -> readEpoch(ReadConsistency.linearizable()))
-        .thenCompose(
-            present -> {
-              epoch = present;
-              return store.getObject(persistenceId);
-            })
-        .thenCompose(
-            stored -> {
-              revision = stored.revision();
-              ownRevision = revision;
-              isPaused = stored.value().orElse(null) instanceof PausedOffset;
-              return offsetIn(stored.value());
-            });
+        .thenCompose(present -> {
+          epoch = present;
+          return store.getObject(persistenceId);
+        })
+        .thenCompose(stored -> {
+          revision = stored.revision();
+          ownRevision = revision;
+          isPaused = stored.value().orElse(null) instanceof PausedOffset;
+          return offsetIn(stored.value());
+        });
   }
 
   @SuppressWarnings("unchecked") // the projection stores only offsets of type O
@@ -110,13 +108,12 @@ public final class OffsetRecord<O> {
   CompletionStage<Void> requireUnchanged() {
     return client
         .getState(persistenceId)
-        .thenAccept(
-            stored -> {
-              if (stored.filter(this::isOfAnotherWriter).isPresent()) {
-                throw new IllegalStateException(
-                    "an operator or another instance has changed the stored offset");
-              }
-            });
+        .thenAccept(stored -> {
+          if (stored.filter(this::isOfAnotherWriter).isPresent()) {
+            throw new IllegalStateException(
+                "an operator or another instance has changed the stored offset");
+          }
+        });
   }
 
   /** A pause may have taken the very revision that a save is trying to write. */
@@ -133,11 +130,10 @@ public final class OffsetRecord<O> {
         .map(SourceEpoch::requireSame)
         .orElse(NOTHING_TO_DO)
         .thenCompose(same -> readEpoch(client.seenSoFar()))
-        .thenCompose(
-            present -> {
-              requireEpoch(present, epoch);
-              return store.upsertObject(persistenceId, next, offset, "");
-            })
+        .thenCompose(present -> {
+          requireEpoch(present, epoch);
+          return store.upsertObject(persistenceId, next, offset, "");
+        })
         .thenApply(done -> reached(next));
   }
 

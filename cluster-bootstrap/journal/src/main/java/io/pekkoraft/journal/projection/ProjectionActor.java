@@ -101,10 +101,8 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   }
 
   public static <O, E> Behavior<ProjectionBehavior.Command> create(ProjectionPlan<O, E> plan) {
-    return Behaviors.<Object>setup(
-            context ->
-                Behaviors.withTimers(
-                    timers -> new ProjectionActor<>(context, timers, plan).start()))
+    return Behaviors.<Object>setup(context ->
+            Behaviors.withTimers(timers -> new ProjectionActor<>(context, timers, plan).start()))
         .narrow();
   }
 
@@ -142,11 +140,10 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
       CompletionStage<Done> made = UserCode.call(change.work(), CompletableFuture::failedFuture);
       getContext()
           .pipeToSelf(
-              made.handle(
-                  (done, failure) ->
-                      failure == null
-                          ? change.result().complete(done)
-                          : change.result().completeExceptionally(failure)),
+              made.handle((done, failure) ->
+                  failure == null
+                      ? change.result().complete(done)
+                      : change.result().completeExceptionally(failure)),
               (told, never) -> new Changed());
     }
     return this;

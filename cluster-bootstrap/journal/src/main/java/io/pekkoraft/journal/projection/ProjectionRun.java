@@ -156,11 +156,10 @@ final class ProjectionRun<O, E> {
     return source.recoverWithRetries(
         1,
         new PFBuilder<Throwable, Source<T, NotUsed>>()
-            .matchAny(
-                failure -> {
-                  recordFailure(failure);
-                  return Source.empty();
-                })
+            .matchAny(failure -> {
+              recordFailure(failure);
+              return Source.empty();
+            })
             .build());
   }
 
@@ -188,12 +187,11 @@ final class ProjectionRun<O, E> {
   private CompletionStage<Done> saveLast(List<O> offsets) {
     return record
         .save(offsets.get(offsets.size() - 1))
-        .thenApply(
-            done -> {
-              hasSaved = true;
-              progress.saved(record.revision());
-              return done;
-            });
+        .thenApply(done -> {
+          hasSaved = true;
+          progress.saved(record.revision());
+          return done;
+        });
   }
 
   /** Returns a stage that records any failure of the given stage and then completes normally. */

@@ -81,10 +81,8 @@ public final class EventQueries {
             selection.maxSlice(),
             StampedEvent::stamp,
             mode)
-        .filterNot(
-            stored ->
-                start.wasDelivered(
-                    stored.stamp(), stored.persistenceId(), stored.event().sequenceNr()))
+        .filterNot(stored ->
+            start.wasDelivered(stored.stamp(), stored.persistenceId(), stored.event().sequenceNr()))
         .mapAsync(1, stored -> decoder.decode(name, stored))
         .mapConcat(decoder::envelopes);
   }
@@ -123,25 +121,23 @@ public final class EventQueries {
 
   public <E> CompletionStage<EventEnvelope<E>> load(String id, long sequenceNr) {
     return read(id, sequenceNr, 1)
-        .thenCompose(
-            page -> {
-              if (page.items().isEmpty()) {
-                throw new NoSuchElementException(
-                    "'%s' has no event with the number %d".formatted(id, sequenceNr));
-              }
-              return decoder.decode(eventsOf(id), page.items().get(0));
-            })
-        .thenApply(
-            decoded -> {
-              List<org.apache.pekko.persistence.query.EventEnvelope> adapted =
-                  decoder.envelopes(decoded);
-              if (adapted.size() != 1) {
-                throw new IllegalStateException(
-                    "the event adapter makes %d events from event %d of '%s'. Read them by id"
-                        .formatted(adapted.size(), sequenceNr, id));
-              }
-              return EventDecoder.typed(adapted.get(0));
-            });
+        .thenCompose(page -> {
+          if (page.items().isEmpty()) {
+            throw new NoSuchElementException(
+                "'%s' has no event with the number %d".formatted(id, sequenceNr));
+          }
+          return decoder.decode(eventsOf(id), page.items().get(0));
+        })
+        .thenApply(decoded -> {
+          List<org.apache.pekko.persistence.query.EventEnvelope> adapted =
+              decoder.envelopes(decoded);
+          if (adapted.size() != 1) {
+            throw new IllegalStateException(
+                "the event adapter makes %d events from event %d of '%s'. Read them by id"
+                    .formatted(adapted.size(), sequenceNr, id));
+          }
+          return EventDecoder.typed(adapted.get(0));
+        });
   }
 
   private CompletionStage<JournalPage<StampedEvent>> read(String id, long sequenceNr, int max) {

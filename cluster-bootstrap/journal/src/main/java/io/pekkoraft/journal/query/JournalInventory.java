@@ -49,16 +49,15 @@ public final class JournalInventory {
   public static CompletionStage<Void> requireUpgraded(JournalClient partition) {
     return partition
         .condition()
-        .thenAccept(
-            page -> {
-              if (page.items().isEmpty()) {
-                throw new JournalRequestException(
-                    JournalRequestException.Reason.UNAVAILABLE,
-                    false,
-                    "This needs pekko-raft 0.4.0 or newer on all members of the journal. Finish the"
-                        + " upgrade, and try again.");
-              }
-            });
+        .thenAccept(page -> {
+          if (page.items().isEmpty()) {
+            throw new JournalRequestException(
+                JournalRequestException.Reason.UNAVAILABLE,
+                false,
+                "This needs pekko-raft 0.4.0 or newer on all members of the journal. Finish the"
+                    + " upgrade, and try again.");
+          }
+        });
   }
 
   /**
@@ -134,26 +133,24 @@ public final class JournalInventory {
                   .thenCompose(upgraded -> lastStamp(partition, selection, Long.MAX_VALUE)),
               Math::max);
     }
-    return highest.thenCompose(
-        stamp ->
-            stamp == 0 || partitions.size() == 1
-                ? completedFuture(stamp)
-                : CompletableFuture.allOf(
-                        partitions.stream()
-                            .map(it -> it.advanceClockPast(stamp))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .thenApply(passed -> stamp));
+    return highest.thenCompose(stamp ->
+        stamp == 0 || partitions.size() == 1
+            ? completedFuture(stamp)
+            : CompletableFuture.allOf(
+                    partitions.stream()
+                        .map(it -> it.advanceClockPast(stamp))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(passed -> stamp));
   }
 
   private static CompletionStage<Long> lastStamp(
       JournalClient partition, StampSelection selection, long upTo) {
     return partition
         .read(new PageQuery.LastEvent(selection, upTo), StampedId::read)
-        .thenCompose(
-            page ->
-                page.atEnd()
-                    ? completedFuture(page.items().isEmpty() ? 0 : lastOf(page).stamp())
-                    : lastStamp(partition, selection, page.next()));
+        .thenCompose(page ->
+            page.atEnd()
+                ? completedFuture(page.items().isEmpty() ? 0 : lastOf(page).stamp())
+                : lastStamp(partition, selection, page.next()));
   }
 
   private static <T> Source<T, NotUsed> items(
@@ -169,14 +166,11 @@ public final class JournalInventory {
                     ? completedFuture(Optional.empty())
                     : partition
                         .read(query.get(), item)
-                        .thenApply(
-                            page ->
-                                Optional.of(
-                                    Pair.create(
-                                        page.atEnd()
-                                            ? Optional.empty()
-                                            : Optional.of(next.apply(page)),
-                                        page.items()))));
+                        .thenApply(page ->
+                            Optional.of(
+                                Pair.create(
+                                    page.atEnd() ? Optional.empty() : Optional.of(next.apply(page)),
+                                    page.items()))));
     return Source.single(partition)
         .mapAsync(1, it -> requireUpgraded(it).thenApply(upgraded -> pages))
         .flatMapConcat(source -> source)

@@ -229,14 +229,11 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         request(
             slots
                 .apply(client)
-                .run(
-                    () -> {
-                      ReadConsistency consistency =
-                          isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
-                      return query
-                          .reader()
-                          .read(client, from, to, settings.pageSize(), consistency);
-                    }),
+                .run(() -> {
+                  ReadConsistency consistency =
+                      isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
+                  return query.reader().read(client, from, to, settings.pageSize(), consistency);
+                }),
             this::onPage);
       }
 
@@ -258,12 +255,11 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
 
       private <R> void whenDone(CompletableFuture<R> future, Consumer<R> onResult) {
         var unused =
-            future.whenComplete(
-                (result, failure) -> {
-                  if (!future.isCancelled()) {
-                    inStage.invoke(() -> settle(future, () -> onResult.accept(result), failure));
-                  }
-                });
+            future.whenComplete((result, failure) -> {
+              if (!future.isCancelled()) {
+                inStage.invoke(() -> settle(future, () -> onResult.accept(result), failure));
+              }
+            });
       }
 
       private void settle(

@@ -59,23 +59,21 @@ final class OffsetCheck<T> {
    * the read cannot go unnoticed.
    */
   PagedQuery<T> checkedQuery() {
-    return query.withReader(
-        (partition, position, end, max, consistency) -> {
-          var page = query.reader().read(partition, position, end, max, consistency);
-          boolean isFirst = consistency instanceof ReadConsistency.Linearizable;
-          boolean isIssuer = isFirst && issuers().contains(partition);
-          if (isFirst && !isIssuer && hasSlice() && start.reached() != 0) {
-            var unused = page.thenCompose(answer -> warnIfSetBack(partition));
-          }
-          return isIssuer
-              ? page.thenCompose(
-                  answer ->
-                      partition
-                          .condition()
-                          .thenCompose(it -> check(partition, it))
-                          .thenApply(passed -> answer))
-              : page;
-        });
+    return query.withReader((partition, position, end, max, consistency) -> {
+      var page = query.reader().read(partition, position, end, max, consistency);
+      boolean isFirst = consistency instanceof ReadConsistency.Linearizable;
+      boolean isIssuer = isFirst && issuers().contains(partition);
+      if (isFirst && !isIssuer && hasSlice() && start.reached() != 0) {
+        var unused = page.thenCompose(answer -> warnIfSetBack(partition));
+      }
+      return isIssuer
+          ? page.thenCompose(answer ->
+              partition
+                  .condition()
+                  .thenCompose(it -> check(partition, it))
+                  .thenApply(passed -> answer))
+          : page;
+    });
   }
 
   private List<JournalClient> issuers() {
@@ -117,11 +115,10 @@ final class OffsetCheck<T> {
   private CompletionStage<?> warnIfSetBack(JournalClient other) {
     long offset = Stamps.micros(start.reached());
     return restoresOf(other)
-        .thenAccept(
-            gaps ->
-                gaps.stream()
-                    .filter(gap -> gap.contains(offset))
-                    .forEach(gap -> warnUnlessIssuedLater(other, gap)));
+        .thenAccept(gaps ->
+            gaps.stream()
+                .filter(gap -> gap.contains(offset))
+                .forEach(gap -> warnUnlessIssuedLater(other, gap)));
   }
 
   /**
@@ -132,28 +129,25 @@ final class OffsetCheck<T> {
     long offset = Stamps.micros(start.reached());
     var unused =
         restoresOf(issuers().get(0))
-            .thenAccept(
-                gaps -> {
-                  if (gaps.stream()
-                      .noneMatch(it -> lost.contains(it.upTo()) && it.upTo() < offset)) {
-                    LOG.warn(
-                        "The query of {} continues from an offset that partition {} of the journal"
-                            + " had not reached when the partition was restored or recovered. The"
-                            + " query may have delivered events that are now lost. It may also skip"
-                            + " unconfirmed events that a recovery has kept. Check the read model,"
-                            + " or rebuild it.",
-                        Printable.of(query.name()),
-                        clients.all().indexOf(other));
-                  }
-                });
+            .thenAccept(gaps -> {
+              if (gaps.stream().noneMatch(it -> lost.contains(it.upTo()) && it.upTo() < offset)) {
+                LOG.warn(
+                    "The query of {} continues from an offset that partition {} of the journal"
+                        + " had not reached when the partition was restored or recovered. The"
+                        + " query may have delivered events that are now lost. It may also skip"
+                        + " unconfirmed events that a recovery has kept. Check the read model,"
+                        + " or rebuild it.",
+                    Printable.of(query.name()),
+                    clients.all().indexOf(other));
+              }
+            });
   }
 
   private static CompletionStage<List<OffsetGap>> restoresOf(JournalClient partition) {
     return partition
         .condition()
-        .thenApply(
-            page ->
-                gapsOf(page).stream().filter(it -> it.cause() == OffsetGap.Cause.RESTORE).toList());
+        .thenApply(page ->
+            gapsOf(page).stream().filter(it -> it.cause() == OffsetGap.Cause.RESTORE).toList());
   }
 
   /**
@@ -202,11 +196,10 @@ final class OffsetCheck<T> {
             offset + 1,
             1,
             ReadConsistency.linearizable())
-        .thenAccept(
-            next -> {
-              if (next.items().isEmpty()) {
-                throw refusal;
-              }
-            });
+        .thenAccept(next -> {
+          if (next.items().isEmpty()) {
+            throw refusal;
+          }
+        });
   }
 }

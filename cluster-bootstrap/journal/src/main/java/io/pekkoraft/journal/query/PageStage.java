@@ -109,33 +109,30 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
       boolean isFirst = !hasAnswer;
       // The first read is linearizable, to find the journal's end and to validate the offset.
       await(
-          slots.run(
-              () -> {
-                ReadConsistency consistency =
-                    isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
-                return query.reader().read(client, from, to, settings.pageSize(), consistency);
-              }),
+          slots.run(() -> {
+            ReadConsistency consistency =
+                isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
+            return query.reader().read(client, from, to, settings.pageSize(), consistency);
+          }),
           this::onPage);
     }
 
     private <R> void await(CompletableFuture<R> future, Consumer<R> onResult) {
       pending = future;
       var unused =
-          future.whenComplete(
-              (result, failure) -> {
-                if (future.isCancelled()) {
-                  return;
-                }
-                inStage.invoke(
-                    () -> {
-                      pending = null;
-                      if (failure == null) {
-                        onResult.accept(result);
-                      } else {
-                        onFailure(failure);
-                      }
-                    });
-              });
+          future.whenComplete((result, failure) -> {
+            if (future.isCancelled()) {
+              return;
+            }
+            inStage.invoke(() -> {
+              pending = null;
+              if (failure == null) {
+                onResult.accept(result);
+              } else {
+                onFailure(failure);
+              }
+            });
+          });
     }
 
     private void onPage(JournalPage<T> page) {

@@ -41,15 +41,14 @@ final class ReadSlots {
       started = CompletableFuture.failedFuture(failure);
     }
     var unused =
-        started.whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                result.complete(answer);
-              } else {
-                result.completeExceptionally(failure);
-              }
-              passSlotOn();
-            });
+        started.whenComplete((answer, failure) -> {
+          if (failure == null) {
+            result.complete(answer);
+          } else {
+            result.completeExceptionally(failure);
+          }
+          passSlotOn();
+        });
   }
 
   private synchronized boolean takeSlotOrWait(Runnable start) {

@@ -21,11 +21,10 @@ record EntryFiles(List<StateFile> files) implements CapturedFiles {
 
   static EntryFiles of(Map<byte[], byte[]> sorted) {
     Map<String, List<byte[]>> fields = new TreeMap<>();
-    sorted.forEach(
-        (key, value) -> {
-          String name = PREFIX + HexFormat.of().formatHex(key, 0, Math.min(1, key.length));
-          fields.computeIfAbsent(name, any -> new ArrayList<>()).addAll(List.of(key, value));
-        });
+    sorted.forEach((key, value) -> {
+      String name = PREFIX + HexFormat.of().formatHex(key, 0, Math.min(1, key.length));
+      fields.computeIfAbsent(name, any -> new ArrayList<>()).addAll(List.of(key, value));
+    });
     List<StateFile> files = new ArrayList<>();
     fields.forEach(
         (name, content) -> files.add(StateFile.of(name, ChecksummedFile.encode(content))));

@@ -61,15 +61,14 @@ final class PendingWrites {
   byte[] toBatch() {
     ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + bytes).order(ByteOrder.LITTLE_ENDIAN);
     out.putLong(0).putInt(writes.size());
-    writes.forEach(
-        (key, write) -> {
-          byte[] value = write.value();
-          out.put(value == null ? DELETION : VALUE);
-          putWithLength(out, key);
-          if (value != null) {
-            putWithLength(out, value);
-          }
-        });
+    writes.forEach((key, write) -> {
+      byte[] value = write.value();
+      out.put(value == null ? DELETION : VALUE);
+      putWithLength(out, key);
+      if (value != null) {
+        putWithLength(out, value);
+      }
+    });
     return Arrays.copyOf(out.array(), out.position());
   }
 

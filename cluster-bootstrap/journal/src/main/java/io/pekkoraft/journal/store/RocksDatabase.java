@@ -93,23 +93,21 @@ final class RocksDatabase implements AutoCloseable {
 
   void write(PendingWrites writes) {
     byte[] serialized = writes.toBatch();
-    run(
-        () -> {
-          beforeWriting(writes.memtableBytes());
-          try (WriteBatch batch = new WriteBatch(serialized)) {
-            rocks.write(withoutLog, batch);
-          }
-        });
+    run(() -> {
+      beforeWriting(writes.memtableBytes());
+      try (WriteBatch batch = new WriteBatch(serialized)) {
+        rocks.write(withoutLog, batch);
+      }
+    });
   }
 
   void deleteRange(byte[] from, byte[] to) {
-    run(
-        () -> {
-          if (Arrays.compareUnsigned(from, to) < 0) {
-            beforeWriting(2 * safeBytes / RocksOptions.RANGE_DELETIONS + from.length + to.length);
-            rocks.deleteRange(withoutLog, from, to);
-          }
-        });
+    run(() -> {
+      if (Arrays.compareUnsigned(from, to) < 0) {
+        beforeWriting(2 * safeBytes / RocksOptions.RANGE_DELETIONS + from.length + to.length);
+        rocks.deleteRange(withoutLog, from, to);
+      }
+    });
   }
 
   void scan(byte[] from, byte[] to, boolean backward, Visitor visitor) {
@@ -126,14 +124,13 @@ final class RocksDatabase implements AutoCloseable {
 
   /** Flushes all writes, and creates a directory with a database that shares the table files. */
   void checkpoint(Path directory) {
-    run(
-        () -> {
-          try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true);
-              Checkpoint checkpoint = Checkpoint.create(rocks)) {
-            rocks.flush(flush);
-            checkpoint.createCheckpoint(directory.toString());
-          }
-        });
+    run(() -> {
+      try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true);
+          Checkpoint checkpoint = Checkpoint.create(rocks)) {
+        rocks.flush(flush);
+        checkpoint.createCheckpoint(directory.toString());
+      }
+    });
   }
 
   /**
@@ -210,19 +207,17 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   private void compact(byte @Nullable [] first, byte @Nullable [] last) {
-    run(
-        () -> {
-          try (CompactRangeOptions all = new CompactRangeOptions()) {
-            all.setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
-            rocks.compactRange(rocks.getDefaultColumnFamily(), first, last, all);
-          }
-        });
+    run(() -> {
+      try (CompactRangeOptions all = new CompactRangeOptions()) {
+        all.setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
+        rocks.compactRange(rocks.getDefaultColumnFamily(), first, last, all);
+      }
+    });
     awaitReaders(); // an open scan keeps the old files from being deleted
-    run(
-        () -> {
-          rocks.disableFileDeletions();
-          rocks.enableFileDeletions(); // this removes the obsolete files now
-        });
+    run(() -> {
+      rocks.disableFileDeletions();
+      rocks.enableFileDeletions(); // this removes the obsolete files now
+    });
   }
 
   /** Returns the table files, excluding those that are still being written. */
@@ -319,15 +314,14 @@ final class RocksDatabase implements AutoCloseable {
   }
 
   private void run(NativeAction action) {
-    call(
-        () -> {
-          try {
-            action.run();
-          } catch (IOException e) {
-            throw new StoreException(StoreErrors.failed(store, e));
-          }
-          return true;
-        });
+    call(() -> {
+      try {
+        action.run();
+      } catch (IOException e) {
+        throw new StoreException(StoreErrors.failed(store, e));
+      }
+      return true;
+    });
   }
 
   private static IOException explain(

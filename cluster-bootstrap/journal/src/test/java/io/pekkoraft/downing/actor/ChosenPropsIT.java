@@ -93,11 +93,10 @@ class ChosenPropsIT {
 
   /** Returns a behaviour that records the name of the thread that handles each message. */
   private static Behavior<String> noting(List<String> handled) {
-    return Behaviors.receiveMessage(
-        message -> {
-          handled.add(Thread.currentThread().getName());
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(message -> {
+      handled.add(Thread.currentThread().getName());
+      return Behaviors.same();
+    });
   }
 
   /**

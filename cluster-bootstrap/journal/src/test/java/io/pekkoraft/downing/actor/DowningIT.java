@@ -120,11 +120,10 @@ class DowningIT {
       ActorSystem<?> system = nodes.get(0);
       TestProbe<ActorRef<String>> running = TestProbe.create(system);
       Behavior<String> singleton =
-          Behaviors.receive(
-              (context, message) -> {
-                running.ref().tell(context.getSelf());
-                return Behaviors.same();
-              });
+          Behaviors.receive((context, message) -> {
+            running.ref().tell(context.getSelf());
+            return Behaviors.same();
+          });
       ClusterSingleton singletons = ClusterSingleton.get(system);
       singletons.init(SingletonActor.of(singleton, "draining")).tell("who");
       ActorRef<String> draining = running.receiveMessage(Duration.ofMinutes(1));
@@ -166,11 +165,10 @@ class DowningIT {
       ActorSystem<?> slowest = nodes.get(0);
       TestProbe<ActorRef<String>> called = TestProbe.create(slowest);
       Behavior<String> slow =
-          Behaviors.receive(
-              (context, message) -> {
-                called.ref().tell(context.getSelf());
-                return message.equals("finish") ? Behaviors.stopped() : Behaviors.same();
-              });
+          Behaviors.receive((context, message) -> {
+            called.ref().tell(context.getSelf());
+            return message.equals("finish") ? Behaviors.stopped() : Behaviors.same();
+          });
       EntityTypeKey<String> key = EntityTypeKey.create(String.class, "slow");
       ClusterSharding sharding = ClusterSharding.get(slowest);
       var unused = sharding.init(Entity.of(key, context -> slow).withStopMessage("stop"));

@@ -114,19 +114,17 @@ class FullStopIT {
               });
       for (int node : byAge) {
         Behavior<String> job =
-            Behaviors.setup(
-                context -> {
-                  hosts.add(node);
-                  if (node == 3) {
-                    hasMoved.complete(Done.done());
-                  }
-                  return Behaviors.receiveMessage(
-                      stop -> {
-                        nodes.beginShutdown(3);
-                        shutsDown.join();
-                        return Behaviors.stopped();
-                      });
-                });
+            Behaviors.setup(context -> {
+              hosts.add(node);
+              if (node == 3) {
+                hasMoved.complete(Done.done());
+              }
+              return Behaviors.receiveMessage(stop -> {
+                nodes.beginShutdown(3);
+                shutsDown.join();
+                return Behaviors.stopped();
+              });
+            });
         ClusterSingleton.get(nodes.get(node))
             .init(SingletonActor.of(job, "job").withStopMessage("stop"));
       }

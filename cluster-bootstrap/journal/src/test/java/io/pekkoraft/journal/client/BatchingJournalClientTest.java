@@ -124,11 +124,10 @@ class BatchingJournalClientTest {
     var written = caller.start(c -> all(9, n -> c.write("burst|" + n, 0, event(1, 9), burst::add)));
     caller.traffic.commands.clear();
 
-    caller.call(
-        c -> {
-          burst.forEach(Runnable::run);
-          return CompletableFuture.allOf(opened, written).thenApply(ended -> true);
-        });
+    caller.call(c -> {
+      burst.forEach(Runnable::run);
+      return CompletableFuture.allOf(opened, written).thenApply(ended -> true);
+    });
     assertThat(operationsOfEachCommand(caller)).containsExactly(10);
   }
 
@@ -253,11 +252,10 @@ class BatchingJournalClientTest {
       cluster.heal();
 
       Caller reader = in("d");
-      written.forEach(
-          (id, count) -> {
-            List<Long> confirmed = LongStream.rangeClosed(1, group.await(count)).boxed().toList();
-            assertThat(numbers(reader, id)).isNotEmpty().isEqualTo(confirmed);
-          });
+      written.forEach((id, count) -> {
+        List<Long> confirmed = LongStream.rangeClosed(1, group.await(count)).boxed().toList();
+        assertThat(numbers(reader, id)).isNotEmpty().isEqualTo(confirmed);
+      });
     }
   }
 
@@ -286,10 +284,9 @@ class BatchingJournalClientTest {
         .new Caller(
             group.leader(), new JournalClientSettings(TIMEOUT, COMMAND_BYTES, 2500, 1, true));
     caller.call(c -> c.open("full"));
-    caller.call(
-        c ->
-            c.write("full", 0, event(1, 3000))
-                .thenCombine(c.advanceClockPast(1), (stored, passed) -> true));
+    caller.call(c ->
+        c.write("full", 0, event(1, 3000))
+            .thenCombine(c.advanceClockPast(1), (stored, passed) -> true));
 
     assertThat(numbers(caller, "full")).containsExactly(1L);
   }
@@ -328,12 +325,11 @@ class BatchingJournalClientTest {
         group.new Caller("a", new JournalClientSettings(TIMEOUT, COMMAND_BYTES, limit, 2, true));
     EntitySnapshot large = new EntitySnapshot(1, 0, value(limit), null);
     JournalRequestException second =
-        caller.failure(
-            c ->
-                write(c, "held|1", 1)
-                    .thenAcceptBoth(c.saveSnapshot("held|1", large), (x, y) -> {})
-                    .thenAcceptBoth(c.saveSnapshot("held|2", large), (x, y) -> {})
-                    .thenAcceptBoth(write(c, "held|2", 1), (x, y) -> {}));
+        caller.failure(c ->
+            write(c, "held|1", 1)
+                .thenAcceptBoth(c.saveSnapshot("held|1", large), (x, y) -> {})
+                .thenAcceptBoth(c.saveSnapshot("held|2", large), (x, y) -> {})
+                .thenAcceptBoth(write(c, "held|2", 1), (x, y) -> {}));
 
     assertThat(second.reason()).isEqualTo(Reason.OVERLOADED);
     assertThat(numbers(caller, "held|2")).containsExactly(1L);
@@ -466,12 +462,11 @@ class BatchingJournalClientTest {
     CompletableFuture<Void> news =
         caller.start(c -> c.awaitWrite(Topic.newIds(), MAX_VALUE, page.epoch()));
     JournalRequestException sent =
-        caller.failure(
-            c -> {
-              CompletionStage<Void> write = write(c, "closed", 1);
-              c.close();
-              return write;
-            });
+        caller.failure(c -> {
+          CompletionStage<Void> write = write(c, "closed", 1);
+          c.close();
+          return write;
+        });
 
     assertThat(sent.mayBeDone()).isTrue();
     assertThat(

@@ -44,13 +44,12 @@ class AbsentGroupsInSetsTest {
   private static void startTable(ApplicationCluster cluster) {
     cluster
         .names()
-        .forEach(
-            id ->
-                cluster.on(
-                    id,
-                    system ->
-                        PekkoRaft.get(system)
-                            .start("table", new PlacementMachine(JournalMachine.NEWEST_VERSION))));
+        .forEach(id ->
+            cluster.on(
+                id,
+                system ->
+                    PekkoRaft.get(system)
+                        .start("table", new PlacementMachine(JournalMachine.NEWEST_VERSION))));
   }
 
   private static RaftMember startTableOn(ApplicationCluster cluster, String id) {

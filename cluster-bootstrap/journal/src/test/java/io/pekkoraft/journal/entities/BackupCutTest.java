@@ -123,11 +123,10 @@ class BackupCutTest {
     var unused =
         diary
             .append("<" + number + ">")
-            .thenRun(
-                () ->
-                    ClientScheduler.of(system)
-                        .schedule(
-                            Duration.ofMillis(60), () -> keepOrdering(system, diary, number + 1)));
+            .thenRun(() ->
+                ClientScheduler.of(system)
+                    .schedule(
+                        Duration.ofMillis(60), () -> keepOrdering(system, diary, number + 1)));
   }
 
   @Test
@@ -191,23 +190,20 @@ class BackupCutTest {
     var unused =
         member(system, group)
             .propose(emptyBatch(), Duration.ofSeconds(2))
-            .thenAccept(
-                outcome -> {
-                  if (outcome instanceof Outcome.Committed done) {
-                    chain.add(new Write(group, done.index()));
-                  }
-                  ClientScheduler.of(system)
-                      .schedule(Duration.ofMillis(5), () -> keepWriting(system, chain, number + 1));
-                });
+            .thenAccept(outcome -> {
+              if (outcome instanceof Outcome.Committed done) {
+                chain.add(new Write(group, done.index()));
+              }
+              ClientScheduler.of(system)
+                  .schedule(Duration.ofMillis(5), () -> keepWriting(system, chain, number + 1));
+            });
   }
 
   private static void assertHasPrefixOf(BackupSet set, List<Write> chain, int confirmedBefore) {
     List<Boolean> contained =
         chain.stream()
-            .map(
-                write ->
-                    write.index()
-                        <= Objects.requireNonNull(set.groups().get(write.group())).index())
+            .map(write ->
+                write.index() <= Objects.requireNonNull(set.groups().get(write.group())).index())
             .toList();
     int end = contained.lastIndexOf(true) + 1;
     assertThat(end).isGreaterThanOrEqualTo(confirmedBefore);

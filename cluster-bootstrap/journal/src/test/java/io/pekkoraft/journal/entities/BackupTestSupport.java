@@ -80,12 +80,9 @@ final class BackupTestSupport {
     ApplicationCluster cluster = entities.cluster();
     return cluster.names().stream()
         .filter(cluster::isRunning)
-        .flatMap(
-            id ->
-                RaftJournal.get(cluster.system(id)).members().stream()
-                    .map(
-                        member ->
-                            entities.await(cluster.on(id, system -> member.status())).reason()))
+        .flatMap(id ->
+            RaftJournal.get(cluster.system(id)).members().stream()
+                .map(member -> entities.await(cluster.on(id, system -> member.status())).reason()))
         .collect(Collectors.joining());
   }
 }

@@ -119,11 +119,10 @@ class ClientWithLaggingMemberTest {
     String lagging = cluster.others(entities.leader(), CLIENT).get(0);
     cluster
         .network()
-        .hold(
-            flight ->
-                flight.to().name().equals(lagging)
-                    && (flight.is(PeerMessage.AppendEntries.class)
-                        || flight.is(PeerMessage.InstallSnapshot.class)));
+        .hold(flight ->
+            flight.to().name().equals(lagging)
+                && (flight.is(PeerMessage.AppendEntries.class)
+                    || flight.is(PeerMessage.InstallSnapshot.class)));
     entities.await(entities.diary(entities.leader(), "other").read());
     cluster.elapse(Duration.ofSeconds(5));
   }

@@ -48,16 +48,13 @@ class CopiedSectionTest {
   void queries_and_durable_state_reject_a_copy_with_another_group_and_name_the_setting() {
     try (SimulatedEntities entities = start("tenant.group = two")) {
       ActorSystem<?> system = entities.cluster().system("a");
-      assertThatThrownBy(
-              () ->
-                  PersistenceQuery.get(system)
-                      .getReadJournalFor(RaftReadJournal.class, "tenant.query"))
+      assertThatThrownBy(() ->
+              PersistenceQuery.get(system).getReadJournalFor(RaftReadJournal.class, "tenant.query"))
           .rootCause()
           .hasMessageContainingAll("'tenant.query'", "tenant.group");
-      assertThatThrownBy(
-              () ->
-                  DurableStateStoreRegistry.get(system)
-                      .getDurableStateStoreFor(DurableStateStore.class, "tenant.state"))
+      assertThatThrownBy(() ->
+              DurableStateStoreRegistry.get(system)
+                  .getDurableStateStoreFor(DurableStateStore.class, "tenant.state"))
           .rootCause()
           .hasMessageContainingAll("'tenant.state'", "tenant.group");
     }

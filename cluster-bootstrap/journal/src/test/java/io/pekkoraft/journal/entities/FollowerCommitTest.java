@@ -99,11 +99,10 @@ class FollowerCommitTest {
     cluster.elapse(Duration.ofMillis(100));
     cluster
         .network()
-        .hold(
-            flight ->
-                flight.from().name().equals(follower)
-                    ? flight.is(AppendReply.class) || flight.is(HeartbeatReply.class)
-                    : flight.to().name().equals(third) && flight.is(AppendEntries.class));
+        .hold(flight ->
+            flight.from().name().equals(follower)
+                ? flight.is(AppendReply.class) || flight.is(HeartbeatReply.class)
+                : flight.to().name().equals(third) && flight.is(AppendEntries.class));
     entities.await(diary.append(" two"));
     long index = commitIndex(follower);
     assertThat(commitIndex(leader)).isLessThan(index);

@@ -122,12 +122,11 @@ class InterruptedJournalFormingTest {
 
   @Test
   void all_nodes_stay_ready_when_placement_is_rolled_out_before_a_longer_member_list() {
-    withThreeOfFourListed(
-        entities -> {
-          assertThat(rollOut(entities, settings("abc", "3"))).isEmpty();
-          assertThat(entities.await(form(entities.cluster()))).containsExactly("journal-placement");
-          assertThat(rollOut(entities, settings("abcd", "3"))).isEmpty();
-        });
+    withThreeOfFourListed(entities -> {
+      assertThat(rollOut(entities, settings("abc", "3"))).isEmpty();
+      assertThat(entities.await(form(entities.cluster()))).containsExactly("journal-placement");
+      assertThat(rollOut(entities, settings("abcd", "3"))).isEmpty();
+    });
   }
 
   /**
@@ -136,11 +135,10 @@ class InterruptedJournalFormingTest {
    */
   @Test
   void placement_can_be_turned_on_together_with_a_longer_member_list() {
-    withThreeOfFourListed(
-        entities -> {
-          assertThat(rollOut(entities, settings("abcd", "3"))).containsExactly("d");
-          assertThat(entities.await(form(entities.cluster()))).containsExactly("journal-placement");
-        });
+    withThreeOfFourListed(entities -> {
+      assertThat(rollOut(entities, settings("abcd", "3"))).containsExactly("d");
+      assertThat(entities.await(form(entities.cluster()))).containsExactly("journal-placement");
+    });
   }
 
   private static ApplicationTestKit configured(ApplicationTestKit kit, String settings) {

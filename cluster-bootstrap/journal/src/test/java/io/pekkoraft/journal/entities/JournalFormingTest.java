@@ -74,10 +74,8 @@ class JournalFormingTest {
     assertThat(write).isNotDone();
     List<RaftHealth> health =
         entities.cluster().names().stream()
-            .map(
-                id ->
-                    entities.await(
-                        entities.cluster().on(id, system -> PekkoRaft.get(system).health())))
+            .map(id ->
+                entities.await(entities.cluster().on(id, system -> PekkoRaft.get(system).health())))
             .toList();
     assertThat(health).allMatch(one -> one.alive() && !one.ready());
     return health.get(0).reason();

@@ -34,13 +34,12 @@ class LateRecoveryTest {
       boolean[] isStalled = {false};
       cluster
           .network()
-          .hold(
-              flight -> {
-                isStalled[0] |= flight.is(PeerMessage.ForwardProposal.class);
-                return isStalled[0]
-                    && List.of(flight.from().name(), flight.to().name())
-                        .containsAll(List.of(first, leader));
-              });
+          .hold(flight -> {
+            isStalled[0] |= flight.is(PeerMessage.ForwardProposal.class);
+            return isStalled[0]
+                && List.of(flight.from().name(), flight.to().name())
+                    .containsAll(List.of(first, leader));
+          });
       Diary older = entities.diary(first, "1");
       assertThat(entities.await(older.read())).isEqualTo("one");
       Diary newer = entities.diary(second, "1");

@@ -182,11 +182,10 @@ class MemberThreadsTest {
   private static void assertNoThreadOfMember() {
     assertThat(THREADS)
         .isNotEmpty()
-        .allMatch(
-            name ->
-                name.equals(Thread.currentThread().getName())
-                    || name.matches(
-                        ".*(plain|own-|scheduler|(default|internal|plugin|callback)-dispatcher).*"));
+        .allMatch(name ->
+            name.equals(Thread.currentThread().getName())
+                || name.matches(
+                    ".*(plain|own-|scheduler|(default|internal|plugin|callback)-dispatcher).*"));
   }
 
   @ParameterizedTest
@@ -196,14 +195,13 @@ class MemberThreadsTest {
     ClassicEntity entity = entity(props -> props.withDispatcher(dispatcher));
     for (int round = 0; round < ROUNDS; round++) {
       var stored = new CompletableFuture<>();
-      entity.run(
-          actor ->
-              actor.persist(
-                  new Event(),
-                  event -> {
-                    noteThread();
-                    stored.complete(event);
-                  }));
+      entity.run(actor ->
+          actor.persist(
+              new Event(),
+              event -> {
+                noteThread();
+                stored.complete(event);
+              }));
       Systems.await("the event", stored::isDone);
     }
     assertNoThreadOfMember();
@@ -249,13 +247,12 @@ class MemberThreadsTest {
       List<Object> handled = new ArrayList<>();
       var last = new CompletableFuture<>();
       entity.run(actor -> actor.persistAllAsync(events, handled::add));
-      entity.run(
-          actor ->
-              actor.deferAsync(
-                  (Object) "deferred",
-                  event -> {
-                    last.complete(event);
-                  }));
+      entity.run(actor ->
+          actor.deferAsync(
+              (Object) "deferred",
+              event -> {
+                last.complete(event);
+              }));
       Systems.await("the deferred handler", last::isDone);
       assertThat(last).isCompletedWithValue("deferred");
       assertThat(handled).isEqualTo(events);

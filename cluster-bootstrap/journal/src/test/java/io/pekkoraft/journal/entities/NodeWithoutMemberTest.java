@@ -111,14 +111,13 @@ class NodeWithoutMemberTest {
     boolean[] isJoint = {false};
     cluster
         .network()
-        .hold(
-            flight -> {
-              isJoint[0] |=
-                  flight.peerMessage() instanceof PeerMessage.AppendEntries append
-                      && append.slice().entries().stream()
-                          .anyMatch(entry -> entry.kind() == LogEntry.Kind.CONFIGURATION);
-              return isJoint[0] && flight.to().name().equals(leader);
-            });
+        .hold(flight -> {
+          isJoint[0] |=
+              flight.peerMessage() instanceof PeerMessage.AppendEntries append
+                  && append.slice().entries().stream()
+                      .anyMatch(entry -> entry.kind() == LogEntry.Kind.CONFIGURATION);
+          return isJoint[0] && flight.to().name().equals(leader);
+        });
     var unused = cluster.on(leader, system -> PekkoRaft.get(system).promoteMember(SPARE, LIMIT));
     String follower = cluster.others(leader).get(0);
     cluster.await("the change begins", LIMIT, () -> isJoint[0]);

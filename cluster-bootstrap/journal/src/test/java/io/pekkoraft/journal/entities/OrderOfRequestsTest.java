@@ -87,13 +87,11 @@ class OrderOfRequestsTest {
     entity.expect(cluster, "saved");
     entity.run(actor -> actor.write("newer"));
     entity.expect(cluster, "stored 2");
-    loseRequestsOf(
-        () ->
-            entity.run(
-                actor -> {
-                  actor.deleteSnapshots(SnapshotSelectionCriteria.latest());
-                  actor.deleteMessages(Long.MAX_VALUE);
-                }));
+    loseRequestsOf(() ->
+        entity.run(actor -> {
+          actor.deleteSnapshots(SnapshotSelectionCriteria.latest());
+          actor.deleteMessages(Long.MAX_VALUE);
+        }));
 
     recover().expect(cluster, "recovered");
   }

@@ -120,12 +120,8 @@ final class PlacedJournal implements AutoCloseable {
   /** Starts processes, and waits until they are storage nodes. */
   void add(String ids) {
     each(ids).forEach(cluster::start);
-    await(
-        now ->
-            now.nodes().stream()
-                .map(JournalPlacement.StorageNode::id)
-                .toList()
-                .containsAll(each(ids)));
+    await(now ->
+        now.nodes().stream().map(JournalPlacement.StorageNode::id).toList().containsAll(each(ids)));
   }
 
   JournalPlacement await(Predicate<JournalPlacement> condition) {
@@ -144,15 +140,12 @@ final class PlacedJournal implements AutoCloseable {
    * partitions that are assigned to it.
    */
   JournalPlacement settle() {
-    return await(
-        now ->
-            now.isSettled()
-                && now.nodes().stream()
-                    .filter(node -> cluster.isRunning(node.id()))
-                    .allMatch(
-                        node ->
-                            onDisk(node.id()).equals(node.partitions())
-                                && health(node.id()).ready()));
+    return await(now ->
+        now.isSettled()
+            && now.nodes().stream()
+                .filter(node -> cluster.isRunning(node.id()))
+                .allMatch(node ->
+                    onDisk(node.id()).equals(node.partitions()) && health(node.id()).ready()));
   }
 
   List<String> onDisk(String id) {

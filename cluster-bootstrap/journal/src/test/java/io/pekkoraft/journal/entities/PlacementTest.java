@@ -42,11 +42,10 @@ class PlacementTest {
           .allMatch(node -> node.partitions().size() == 2);
 
       journal.retire("abc");
-      journal.await(
-          now -> {
-            each("ad").forEach(id -> assertThat(journal.health(id)).isEqualTo(RaftHealth.GOOD));
-            return now.isSettled();
-          });
+      journal.await(now -> {
+        each("ad").forEach(id -> assertThat(journal.health(id)).isEqualTo(RaftHealth.GOOD));
+        return now.isSettled();
+      });
       assertThat(journal.settle().replicas().values()).containsOnly(each("def"));
 
       loads.forEach(SteadyDiaries::endWrites);
@@ -79,11 +78,10 @@ class PlacementTest {
             cluster ->
                 cluster
                     .network()
-                    .rewrite(
-                        (flight, message) ->
-                            isUpgraded.get()
-                                ? message
-                                : FirstVersion.offeredBy(message, "journal-placement"::equals)))) {
+                    .rewrite((flight, message) ->
+                        isUpgraded.get()
+                            ? message
+                            : FirstVersion.offeredBy(message, "journal-placement"::equals)))) {
       journal.add("def");
       journal.retire("abc");
       journal.settle();

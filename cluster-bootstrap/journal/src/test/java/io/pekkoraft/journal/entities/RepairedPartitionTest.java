@@ -39,10 +39,8 @@ class RepairedPartitionTest {
 
   private static List<String> append(SimulatedEntities entities, String at, String event) {
     return IntStream.range(0, 2)
-        .mapToObj(
-            i ->
-                entities.await(
-                    entities.diary(at, SteadyDiaries.idIn(i, 2, "shared")).append(event)))
+        .mapToObj(i ->
+            entities.await(entities.diary(at, SteadyDiaries.idIn(i, 2, "shared")).append(event)))
         .toList();
   }
 

@@ -125,13 +125,12 @@ class RolloutTest {
   @Test
   void wiped_pods_stay_unready_although_another_group_forms_automatically() {
     start(
-        ApplicationTestKit.of(
-            system -> {
-              PekkoRaft raft = PekkoRaft.get(system);
-              if (raft.isMember()) {
-                raft.start(RaftGroupSetup.of("tenant", new Counter()).formedOn(each("abc")));
-              }
-            }),
+        ApplicationTestKit.of(system -> {
+          PekkoRaft raft = PekkoRaft.get(system);
+          if (raft.isMember()) {
+            raft.start(RaftGroupSetup.of("tenant", new Counter()).formedOn(each("abc")));
+          }
+        }),
         INCLUDE + list("abc"));
     form();
     entities.await(entities.diary("a", "diary").append("1"));

@@ -112,10 +112,9 @@ class ScheduledSetsTest {
           .hasSize(2)
           .allMatch(why -> why.contains("is incomplete") && why.contains(GROUPS.get(0)));
       assertThat(BackedUpGroups.of(List.of(sets().get(0).directory()), Assertions::fail).describe())
-          .anyMatch(
-              line ->
-                  line.startsWith(
-                      "warning: the partitions were not backed up at the same point in time"));
+          .anyMatch(line ->
+              line.startsWith(
+                  "warning: the partitions were not backed up at the same point in time"));
     }
   }
 

@@ -500,10 +500,9 @@ class SlipsTest {
   /** Starts a node, and lets its disk hang as soon as a member has begun to read its log. */
   private void startUntilItReadsItsLog(String id) {
     Machine machine = cluster.machine(id);
-    machine.hang(
-        dispatcher ->
-            dispatcher.startsWith("pekko-raft.persistence.")
-                && machine.members().stream().anyMatch(it -> it.boot() == machine.boot()));
+    machine.hang(dispatcher ->
+        dispatcher.startsWith("pekko-raft.persistence.")
+            && machine.members().stream().anyMatch(it -> it.boot() == machine.boot()));
     cluster.start(id);
   }
 

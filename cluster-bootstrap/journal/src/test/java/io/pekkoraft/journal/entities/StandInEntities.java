@@ -20,26 +20,24 @@ final class StandInEntities {
   static List<String> start(ApplicationCluster cluster, String process, String... types) {
     List<String> stopped = new ArrayList<>();
     Behavior<Void> entity =
-        Behaviors.setup(
-            context ->
-                Behaviors.receive(Void.class)
-                    .onSignal(
-                        PostStop.class,
-                        signal -> {
-                          stopped.add(context.getSelf().path().parent().parent().name());
-                          return Behaviors.same();
-                        })
-                    .build());
+        Behaviors.setup(context ->
+            Behaviors.receive(Void.class)
+                .onSignal(
+                    PostStop.class,
+                    signal -> {
+                      stopped.add(context.getSelf().path().parent().parent().name());
+                      return Behaviors.same();
+                    })
+                .build());
     Behavior<Void> sharding = parentOf(parentOf(parentOf(entity, "1"), "shard"), types);
     cluster.on(process, system -> system.systemActorOf(sharding, "sharding", Props.empty()));
     return stopped;
   }
 
   private static Behavior<Void> parentOf(Behavior<Void> child, String... names) {
-    return Behaviors.setup(
-        context -> {
-          List.of(names).forEach(name -> context.spawn(child, name));
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      List.of(names).forEach(name -> context.spawn(child, name));
+      return Behaviors.empty();
+    });
   }
 }

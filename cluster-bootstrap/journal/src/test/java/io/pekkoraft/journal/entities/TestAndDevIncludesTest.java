@@ -163,9 +163,8 @@ class TestAndDevIncludesTest {
   @Test
   void the_test_config_overrides_every_pekko_setting_that_refers_to_raft_downing_or_the_journal() {
     assertThat(ConfigFactory.parseString(INCLUDES + TEST).getConfig("pekko").entrySet())
-        .noneMatch(
-            entry ->
-                entry.getValue().unwrapped().toString().matches(".*raft\\.(downing|journal).*"));
+        .noneMatch(entry ->
+            entry.getValue().unwrapped().toString().matches(".*raft\\.(downing|journal).*"));
   }
 
   @Test

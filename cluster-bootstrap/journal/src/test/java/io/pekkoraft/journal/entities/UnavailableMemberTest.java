@@ -160,9 +160,8 @@ class UnavailableMemberTest {
       JournalPage<StampedEvent> known = page;
       within(
           SOON,
-          ask(
-              client ->
-                  client.awaitWrite(Topic.eventsOf("Diary|1"), known.index(), known.epoch())));
+          ask(client ->
+              client.awaitWrite(Topic.eventsOf("Diary|1"), known.index(), known.epoch())));
       page = within(AT_ONCE, lastPage());
       assertThat(page.last()).isEqualTo(i + 2);
     }
@@ -181,10 +180,9 @@ class UnavailableMemberTest {
     JournalPage<StampedEvent> page = entities.await(lastPage());
     cluster
         .network()
-        .hold(
-            flight ->
-                flight.message() instanceof ClientEnvelope
-                    || flight.is(PeerMessage.ReadIndexRequest.class));
+        .hold(flight ->
+            flight.message() instanceof ClientEnvelope
+                || flight.is(PeerMessage.ReadIndexRequest.class));
     CompletableFuture<Void> news =
         ask(client -> client.awaitWrite(Topic.eventsOf("Diary|1"), page.index(), page.epoch()));
     cluster.elapse(Duration.ofSeconds(12));
@@ -272,11 +270,10 @@ class UnavailableMemberTest {
   private void withholdLog() {
     cluster
         .network()
-        .hold(
-            flight ->
-                flight.to().name().equals(node)
-                    && (flight.is(PeerMessage.AppendEntries.class)
-                        || flight.is(PeerMessage.InstallSnapshot.class)));
+        .hold(flight ->
+            flight.to().name().equals(node)
+                && (flight.is(PeerMessage.AppendEntries.class)
+                    || flight.is(PeerMessage.InstallSnapshot.class)));
   }
 
   private CompletableFuture<JournalPage<StampedEvent>> lastPage() {

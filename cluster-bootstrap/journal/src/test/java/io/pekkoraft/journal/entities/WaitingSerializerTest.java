@@ -155,11 +155,10 @@ class WaitingSerializerTest {
     cluster.elapse(Duration.ofMillis(10));
     ClassicEntity next = recover("snapshot 2 s", "recovered");
 
-    next.run(
-        actor -> {
-          actor.saveSnapshot(new Secret(3));
-          actor.deleteSnapshots(SnapshotSelectionCriteria.latest());
-        });
+    next.run(actor -> {
+      actor.saveSnapshot(new Secret(3));
+      actor.deleteSnapshots(SnapshotSelectionCriteria.latest());
+    });
     next.expect(cluster, "saved");
     recover("1: one", "recovered");
   }

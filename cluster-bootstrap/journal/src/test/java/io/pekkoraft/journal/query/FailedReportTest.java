@@ -44,9 +44,8 @@ class FailedReportTest {
     watch.add(name, (change, moves, patience) -> change.get());
     ProjectionProgress progress = watch.progressOf(name);
     progress.started();
-    progress.reached(
-        () -> {
-          throw new NoSuchMethodError("Cluster.lookup()");
-        });
+    progress.reached(() -> {
+      throw new NoSuchMethodError("Cluster.lookup()");
+    });
   }
 }

@@ -214,10 +214,8 @@ class JournalInspectionTest {
     int slice = Stamps.sliceOf("Sized|2");
     Offset first = world.admin("b", admin -> admin.endOfTag("sized"));
     IntStream.range(0, 9)
-        .forEach(
-            i ->
-                world.store(
-                    "Sized|1", "sized", Collections.nCopies(1000, "e").toArray(String[]::new)));
+        .forEach(i ->
+            world.store("Sized|1", "sized", Collections.nCopies(1000, "e").toArray(String[]::new)));
     snapshot("Sized|1", 1, "x".repeat(2_000_000));
     state("Sized|3");
 
@@ -238,10 +236,8 @@ class JournalInspectionTest {
     assertThat(world.<Offset>admin("b", admin -> admin.endOfTag("end")))
         .isEqualTo(Offset.noOffset());
     List.of(0, 3, 1)
-        .forEach(
-            i ->
-                world.store(
-                    QueryCluster.idIn(new Partitioning("journal", 4), "End", i), "end", "old"));
+        .forEach(i ->
+            world.store(QueryCluster.idIn(new Partitioning("journal", 4), "End", i), "end", "old"));
     Offset end = world.admin("b", admin -> admin.endOfTag("end"));
     world.store("End|new", "end", "new");
 

@@ -310,11 +310,10 @@ class MergedQueriesTest {
                         partition * 256,
                         partition * 256 + 255),
                     () ->
-                        Handler.fromFunction(
-                            next -> {
-                              handled.add(next.event());
-                              return CompletableFuture.completedFuture(Done.done());
-                            })));
+                        Handler.fromFunction(next -> {
+                          handled.add(next.event());
+                          return CompletableFuture.completedFuture(Done.done());
+                        })));
     cluster.on("b", system -> system.systemActorOf(projection.behavior(), "p", Props.empty()));
     cluster.elapse(Duration.ofSeconds(2));
     assertThat(world.find("b", projection::storedOffset)).isPresent();

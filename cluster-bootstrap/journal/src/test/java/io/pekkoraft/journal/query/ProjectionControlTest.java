@@ -298,9 +298,8 @@ class ProjectionControlTest {
                       system ->
                           JournalAdmin.get(system)
                               .pause(NAME, KEY)
-                              .handle(
-                                  (done, failure) ->
-                                      failure == null ? "done" : failure.toString())));
+                              .handle((done, failure) ->
+                                  failure == null ? "done" : failure.toString())));
 
       three.pause("c");
       assertThat(pause.get()).contains("is stored, but", "Node c does not answer");

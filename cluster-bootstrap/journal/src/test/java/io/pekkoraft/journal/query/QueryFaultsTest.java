@@ -100,32 +100,31 @@ class QueryFaultsTest {
    * last offset that it received.
    */
   private Behavior<Void> process(String name) {
-    return Behaviors.setup(
-        context -> {
-          ActorSystem<Void> system = context.getSystem();
-          ActorRef<String> writer = context.spawn(new Writer(name), "writer");
-          Duration interval = Duration.ofMillis(700);
-          var unused =
-              system
-                  .scheduler()
-                  .scheduleWithFixedDelay(
-                      interval, interval, () -> writer.tell("write"), system.executionContext());
-          List<EventEnvelope> seen = delivered.computeIfAbsent(name, first -> new ArrayList<>());
-          Offset offset = seen.isEmpty() ? noOffset() : seen.get(seen.size() - 1).offset();
-          var ignored =
-              RaftReadJournal.get(system)
-                  .eventsByTag(TAG, offset)
-                  .runForeach(seen::add, system)
-                  .whenCompleteAsync(
-                      (done, thrown) -> {
-                        if (thrown instanceof JournalQueryException failure
-                            && failure.reason() != Reason.CLOSED) {
-                          failures.add(failure);
-                        }
-                      },
-                      Runnable::run);
-          return Behaviors.empty();
-        });
+    return Behaviors.setup(context -> {
+      ActorSystem<Void> system = context.getSystem();
+      ActorRef<String> writer = context.spawn(new Writer(name), "writer");
+      Duration interval = Duration.ofMillis(700);
+      var unused =
+          system
+              .scheduler()
+              .scheduleWithFixedDelay(
+                  interval, interval, () -> writer.tell("write"), system.executionContext());
+      List<EventEnvelope> seen = delivered.computeIfAbsent(name, first -> new ArrayList<>());
+      Offset offset = seen.isEmpty() ? noOffset() : seen.get(seen.size() - 1).offset();
+      var ignored =
+          RaftReadJournal.get(system)
+              .eventsByTag(TAG, offset)
+              .runForeach(seen::add, system)
+              .whenCompleteAsync(
+                  (done, thrown) -> {
+                    if (thrown instanceof JournalQueryException failure
+                        && failure.reason() != Reason.CLOSED) {
+                      failures.add(failure);
+                    }
+                  },
+                  Runnable::run);
+      return Behaviors.empty();
+    });
   }
 
   @Test

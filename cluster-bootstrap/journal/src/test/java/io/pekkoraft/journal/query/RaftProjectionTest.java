@@ -117,15 +117,13 @@ class RaftProjectionTest {
     ActorRef<ProjectionBehavior.Command> actor =
         cluster.on(at, system -> system.systemActorOf(projection.behavior(), name, Props.empty()));
     Behavior<Done> watcher =
-        Behaviors.setup(
-            context -> {
-              context.watchWith(actor, Done.getInstance());
-              return Behaviors.receiveMessage(
-                  done -> {
-                    end.complete(done);
-                    return Behaviors.stopped();
-                  });
-            });
+        Behaviors.setup(context -> {
+          context.watchWith(actor, Done.getInstance());
+          return Behaviors.receiveMessage(done -> {
+            end.complete(done);
+            return Behaviors.stopped();
+          });
+        });
     cluster.on(at, system -> system.systemActorOf(watcher, name + "-watcher", Props.empty()));
     return new Spawned(actor, end);
   }
@@ -272,11 +270,10 @@ class RaftProjectionTest {
   void a_handler_with_an_actor_is_given_that_actor() {
     List<String> received = new ArrayList<>();
     Behavior<String> receiver =
-        Behaviors.receiveMessage(
-            event -> {
-              received.add(event);
-              return Behaviors.same();
-            });
+        Behaviors.receiveMessage(event -> {
+          received.add(event);
+          return Behaviors.same();
+        });
     Handler<EventEnvelope<String>> handler =
         new ActorHandler<EventEnvelope<String>, String>(receiver) {
           @Override

@@ -223,17 +223,16 @@ class RebuildSlipsTest {
     JournalClient client = QueryCluster.client(system);
     return client
         .getState(MODEL)
-        .thenCompose(
-            state -> {
-              String letters = lettersIn(state);
-              if (envelope.sequenceNr() <= lastNumberIn(letters)) {
-                return completedFuture(Done.done());
-              }
-              SerializedValue next = world.serialize(letters + envelope.event());
-              return client
-                  .upsertState(MODEL, state.orElseThrow().revision() + 1, next, "")
-                  .thenApply(stored -> Done.done());
-            });
+        .thenCompose(state -> {
+          String letters = lettersIn(state);
+          if (envelope.sequenceNr() <= lastNumberIn(letters)) {
+            return completedFuture(Done.done());
+          }
+          SerializedValue next = world.serialize(letters + envelope.event());
+          return client
+              .upsertState(MODEL, state.orElseThrow().revision() + 1, next, "")
+              .thenApply(stored -> Done.done());
+        });
   }
 
   /** Returns the sequence number of the model's last event. The question mark counts as "a". */

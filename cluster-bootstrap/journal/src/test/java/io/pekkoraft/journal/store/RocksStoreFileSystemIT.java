@@ -74,11 +74,10 @@ class RocksStoreFileSystemIT {
     int lost = 0;
     for (int round = 0; round < ROUNDS; round++) {
       Path control = mount.resolve("not-flushed");
-      process.runAndKill(
-          () -> {
-            Files.write(control, new byte[1 << 20]);
-            run("python3", "-c", SHUTDOWN, mount.toString());
-          });
+      process.runAndKill(() -> {
+        Files.write(control, new byte[1 << 20]);
+        run("python3", "-c", SHUTDOWN, mount.toString());
+      });
       unmount();
       mount();
       if (!Files.exists(control) || Files.size(control) < 1 << 20) {

@@ -229,16 +229,14 @@ class RocksStoreTest {
     store.put(KEY, KEY);
     store.commit(PLACE);
     OrderedStore.Entries source = entries(4000, 1);
-    assertThatThrownBy(
-            () ->
-                store.replaceAll(
-                    () -> {
-                      var entry = source.next();
-                      if (entry == null) {
-                        throw new IOException("the snapshot ends early");
-                      }
-                      return entry;
-                    }))
+    assertThatThrownBy(() ->
+            store.replaceAll(() -> {
+              var entry = source.next();
+              if (entry == null) {
+                throw new IOException("the snapshot ends early");
+              }
+              return entry;
+            }))
         .hasMessage("the snapshot ends early");
     close();
     open();
@@ -389,23 +387,21 @@ class RocksStoreTest {
     CompletableFuture<Void> waiting = new CompletableFuture<>();
     CompletableFuture<Void> gone = new CompletableFuture<>();
     CompletableFuture<Void> busy =
-        onNewThread(
-            () -> {
-              while (contents(view).size() == 500) {
-                looping.complete(null);
-              }
-            });
+        onNewThread(() -> {
+          while (contents(view).size() == 500) {
+            looping.complete(null);
+          }
+        });
     CompletableFuture<Void> blocked =
-        onNewThread(
-            () ->
-                view.scan(
-                    FIRST,
-                    BEYOND,
-                    (key, value) -> {
-                      waiting.complete(null);
-                      gone.join();
-                      return true;
-                    }));
+        onNewThread(() ->
+            view.scan(
+                FIRST,
+                BEYOND,
+                (key, value) -> {
+                  waiting.complete(null);
+                  gone.join();
+                  return true;
+                }));
     CompletableFuture.allOf(looping, waiting).join();
 
     if (byClose) {

@@ -139,10 +139,8 @@ class StoreFilesTest {
     try (CapturedFiles captured = source.captureFiles()) {
       CheckpointFiles.deleteLeftovers(root.resolve("source"));
       Files.createDirectory(root.resolve("source/export"));
-      assertThatThrownBy(
-              () ->
-                  sent.createList(
-                      1, new byte[0], captured.files(), OutputStream.nullOutputStream()))
+      assertThatThrownBy(() ->
+              sent.createList(1, new byte[0], captured.files(), OutputStream.nullOutputStream()))
           .isInstanceOf(IOException.class);
     }
   }

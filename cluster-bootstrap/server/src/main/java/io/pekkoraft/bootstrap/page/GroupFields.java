@@ -48,12 +48,11 @@ final class GroupFields {
     List<Explanation.Change> changes = why.changes();
     return changes.stream()
         .skip(Math.max(0, changes.size() - MAX_EVENTS))
-        .map(
-            change ->
-                Map.<String, Object>of(
-                    "ago", StatusTexts.duration(change.ago()),
-                    "times", change.times(),
-                    "what", shortened(change.what(), why.status().stopped())))
+        .map(change ->
+            Map.<String, Object>of(
+                "ago", StatusTexts.duration(change.ago()),
+                "times", change.times(),
+                "what", shortened(change.what(), why.status().stopped())))
         .toList();
   }
 

@@ -89,12 +89,11 @@ final class GroupsView {
             .toList();
     return CompletableFuture.allOf(rows.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> new GroupsSummary(rows.stream().map(CompletableFuture::join).toList()))
-        .thenCompose(
-            summary -> {
-              String shown = groups.containsKey(chosen) ? chosen : summary.groups().get(0).name();
-              return lookAt(Map.of(shown, Objects.requireNonNull(groups.get(shown))))
-                  .thenApply(page -> withSummary(page, summary));
-            });
+        .thenCompose(summary -> {
+          String shown = groups.containsKey(chosen) ? chosen : summary.groups().get(0).name();
+          return lookAt(Map.of(shown, Objects.requireNonNull(groups.get(shown))))
+              .thenApply(page -> withSummary(page, summary));
+        });
   }
 
   private CompletionStage<GroupsSummary.Row> row(String name, Surveyor surveyor) {
@@ -161,15 +160,12 @@ final class GroupsView {
     return PekkoRaft.get(system)
         .group(name)
         .map(surveyor::survey)
-        .map(
-            asked ->
-                asked.thenApply(
-                    survey ->
-                        new Group(
-                            name,
-                            survey.verdict(),
-                            GroupFields.of(
-                                survey, facts == null ? Map.of() : facts.httpAddresses()))))
+        .map(asked ->
+            asked.thenApply(survey ->
+                new Group(
+                    name,
+                    survey.verdict(),
+                    GroupFields.of(survey, facts == null ? Map.of() : facts.httpAddresses()))))
         .orElseGet(() -> CompletableFuture.completedFuture(notStarted(name)));
   }
 

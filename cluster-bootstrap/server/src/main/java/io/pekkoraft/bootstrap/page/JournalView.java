@@ -51,11 +51,10 @@ final class JournalView {
   CompletionStage<Map<String, Object>> look(String view, Query query) {
     return completedFuture(view)
         .thenCompose(it -> answer(it, query))
-        .exceptionally(
-            failure ->
-                error(
-                    String.valueOf(
-                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage())));
+        .exceptionally(failure ->
+            error(
+                String.valueOf(
+                    Objects.requireNonNullElse(failure.getCause(), failure).getMessage())));
   }
 
   private CompletionStage<Map<String, Object>> answer(String view, Query query) {

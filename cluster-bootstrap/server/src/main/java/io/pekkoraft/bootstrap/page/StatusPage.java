@@ -169,20 +169,18 @@ public final class StatusPage {
     if (query[0].equals(GROUPS)) {
       return groups
           .look(query.length > 1 ? query[1] : "")
-          .thenApply(
-              page -> {
-                page.put("showsData", showsData);
-                return json(page);
-              });
+          .thenApply(page -> {
+            page.put("showsData", showsData);
+            return json(page);
+          });
     }
     if (query[0].equals(NODES)) {
       return surveyNodes()
-          .thenApply(
-              nodes -> {
-                Map<String, Object> page = new HashMap<>(Map.of(NODES, nodes.fields()));
-                nodes.verdict().ifPresent(verdict -> page.put("verdict", verdict.fields()));
-                return json(page);
-              });
+          .thenApply(nodes -> {
+            Map<String, Object> page = new HashMap<>(Map.of(NODES, nodes.fields()));
+            nodes.verdict().ifPresent(verdict -> page.put("verdict", verdict.fields()));
+            return json(page);
+          });
     }
     if (query[0].equals(JOURNAL) && !groups.partitions().isEmpty()) {
       Query parameters = request.getUri().query();

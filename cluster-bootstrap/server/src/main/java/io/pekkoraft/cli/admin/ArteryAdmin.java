@@ -124,12 +124,11 @@ final class ArteryAdmin implements Admin {
     CompletionStage<RaftStatus> answer =
         member
             .status(group, patience)
-            .whenComplete(
-                (status, failure) -> {
-                  if (failure == null || failure.getCause() instanceof NoSuchElementException) {
-                    silent.onAnswered(process);
-                  }
-                });
+            .whenComplete((status, failure) -> {
+              if (failure == null || failure.getCause() instanceof NoSuchElementException) {
+                silent.onAnswered(process);
+              }
+            });
     if (isSilent) {
       // Do not wait for a process that has never answered. The request above was sent only to
       // detect when that process becomes reachable.

@@ -177,11 +177,10 @@ public final class ArteryConnection implements AutoCloseable {
     return process
         .status(group, requestTimeout)
         .thenApply(status -> Optional.of(GroupsSummary.Row.of(status)))
-        .exceptionallyCompose(
-            failure ->
-                failure.getCause() instanceof NoSuchElementException
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            failure.getCause() instanceof NoSuchElementException
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure))
         .toCompletableFuture();
   }
 
@@ -199,17 +198,16 @@ public final class ArteryConnection implements AutoCloseable {
                     process,
                     new RemoteQuestion.Init(groups, timeout),
                     timeout.plus(TERMINATION_TIMEOUT))
-                .exceptionallyCompose(
-                    silent ->
-                        CompletableFuture.failedFuture(
-                            new IOException(
-                                groups.isEmpty()
-                                    ? process
-                                        + " does not answer raft init, which needs pekko-raft 0.4.0"
-                                        + " or newer there"
-                                    : process
-                                        + " has not said whether the groups were formed. Run raft"
-                                        + " init again")))
+                .exceptionallyCompose(silent ->
+                    CompletableFuture.failedFuture(
+                        new IOException(
+                            groups.isEmpty()
+                                ? process
+                                    + " does not answer raft init, which needs pekko-raft 0.4.0"
+                                    + " or newer there"
+                                : process
+                                    + " has not said whether the groups were formed. Run raft"
+                                    + " init again")))
                 .toCompletableFuture());
     if (answer instanceof RemoteAnswer.Init init) {
       return init;
@@ -283,14 +281,13 @@ public final class ArteryConnection implements AutoCloseable {
     var unusedAnswer =
         questions
             .ask(process, new RemoteQuestion.Groups(), requestTimeout)
-            .whenComplete(
-                (groups, failure) -> {
-                  if (failure == null) {
-                    first.complete(groups);
-                  } else {
-                    first.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((groups, failure) -> {
+              if (failure == null) {
+                first.complete(groups);
+              } else {
+                first.completeExceptionally(failure);
+              }
+            });
     CompletableFuture.delayedExecutor(SILENCE.toMillis(), TimeUnit.MILLISECONDS)
         .execute(() -> failIfSecretsDiffer(process, first));
     var unusedName = questions.presented().thenAccept(first::complete);
@@ -299,17 +296,15 @@ public final class ArteryConnection implements AutoCloseable {
                 Adapter.toClassic(system).actorSelection(process + "/system/" + RemoteAdmin.NAME),
                 new Identify(process),
                 requestTimeout)
-            .thenAccept(
-                answer -> {
-                  if (answer instanceof ActorIdentity identity
-                      && identity.getActorRef().isEmpty()) {
-                    first.completeExceptionally(
-                        notFound(
-                            process
-                                + " runs no pekko-raft: it has not called PekkoRaft.get(system),"
-                                + " or its version is too old for this tool"));
-                  }
-                });
+            .thenAccept(answer -> {
+              if (answer instanceof ActorIdentity identity && identity.getActorRef().isEmpty()) {
+                first.completeExceptionally(
+                    notFound(
+                        process
+                            + " runs no pekko-raft: it has not called PekkoRaft.get(system),"
+                            + " or its version is too old for this tool"));
+              }
+            });
     return first;
   }
 

@@ -58,12 +58,11 @@ public final class Download extends InputStream {
 
     @Override
     public void onNext(List<ByteBuffer> next) {
-      events.add(
-          () -> {
-            next.forEach(buffer -> received.addAndGet(buffer.remaining()));
-            buffers.addAll(next);
-            subscription.join().request(1);
-          });
+      events.add(() -> {
+        next.forEach(buffer -> received.addAndGet(buffer.remaining()));
+        buffers.addAll(next);
+        subscription.join().request(1);
+      });
     }
 
     @Override

@@ -62,9 +62,8 @@ public final class Group {
    */
   public Survey surveyUntil(Predicate<Node> enough, Duration firstAnswer) {
     Map<String, Node> byAddress = new LinkedHashMap<>();
-    known.forEach(
-        node ->
-            byAddress.put(node.admin().address(), new Node(node.id(), node.admin(), node.named())));
+    known.forEach(node ->
+        byAddress.put(node.admin().address(), new Node(node.id(), node.admin(), node.named())));
     BlockingQueue<CompletableFuture<AdminReply<NodeStatus>>> answers = new LinkedBlockingQueue<>();
     Set<String> asked = new HashSet<>();
     Deadline deadline = Deadline.in(firstAnswer);
@@ -149,12 +148,11 @@ public final class Group {
           .noneMatch(other -> other.answers() && other.id().equals(peer.id()))) {
         node.admin()
             .at(peer)
-            .ifPresent(
-                admin ->
-                    byAddress.merge(
-                        admin.address(),
-                        new Node(peer.id(), admin, false),
-                        (present, found) -> present.knownAs(peer.id())));
+            .ifPresent(admin ->
+                byAddress.merge(
+                    admin.address(),
+                    new Node(peer.id(), admin, false),
+                    (present, found) -> present.knownAs(peer.id())));
       }
     }
   }

@@ -195,13 +195,12 @@ public final class NodeClient {
   /** Writes many keys with one request. The future completes as for {@link #put}. */
   public CompletableFuture<HttpResponse<String>> putAll(Map<String, byte[]> pairs) {
     StringBuilder lines = new StringBuilder();
-    pairs.forEach(
-        (key, value) ->
-            lines
-                .append(
-                    Json.render(
-                        Map.of("key", key, "base64", Base64.getEncoder().encodeToString(value))))
-                .append('\n'));
+    pairs.forEach((key, value) ->
+        lines
+            .append(
+                Json.render(
+                    Map.of("key", key, "base64", Base64.getEncoder().encodeToString(value))))
+            .append('\n'));
     return sendAsync(request("/kv").POST(BodyPublishers.ofString(lines.toString())));
   }
 

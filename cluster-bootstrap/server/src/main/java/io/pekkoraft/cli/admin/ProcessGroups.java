@@ -329,12 +329,11 @@ public final class ProcessGroups {
   public static Map<String, Group> mayHave(String id, Map<String, Group> groups) {
     Map<String, Group> found = new LinkedHashMap<>(groups);
     inEach(groups, (name, group) -> group.survey().members())
-        .forEach(
-            (name, members) -> {
-              if (members.filter(present -> present.member(id).isEmpty()).isPresent()) {
-                found.remove(name);
-              }
-            });
+        .forEach((name, members) -> {
+          if (members.filter(present -> present.member(id).isEmpty()).isPresent()) {
+            found.remove(name);
+          }
+        });
     return found;
   }
 
@@ -346,9 +345,8 @@ public final class ProcessGroups {
     ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
     try {
       List<Map.Entry<String, Future<T>>> begun = new ArrayList<>();
-      groups.forEach(
-          (name, group) ->
-              begun.add(Map.entry(name, threads.submit(() -> work.apply(name, group)))));
+      groups.forEach((name, group) ->
+          begun.add(Map.entry(name, threads.submit(() -> work.apply(name, group)))));
       Map<String, T> results = new LinkedHashMap<>();
       for (Map.Entry<String, Future<T>> each : begun) {
         results.put(each.getKey(), each.getValue().get());

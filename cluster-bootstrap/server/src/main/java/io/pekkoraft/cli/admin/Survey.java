@@ -21,12 +21,11 @@ public record Survey(List<Node> nodes) {
   /** Keeps one node for each id, and drops former members that the user did not name. */
   static Survey of(Collection<Node> asked) {
     Map<String, Node> byName = new LinkedHashMap<>();
-    asked.forEach(
-        node ->
-            byName.merge(
-                node.name(),
-                node,
-                (first, later) -> !first.answers() && later.answers() ? later : first));
+    asked.forEach(node ->
+        byName.merge(
+            node.name(),
+            node,
+            (first, later) -> !first.answers() && later.answers() ? later : first));
     Survey all = new Survey(List.copyOf(byName.values()));
     return new Survey(
         all.nodes.stream().filter(node -> node.named() || !all.isNonMember(node.id())).toList());
@@ -179,11 +178,10 @@ public record Survey(List<Node> nodes) {
     return RequestFailedException.refused(
         worst.outcome(),
         nodes.stream()
-            .map(
-                node ->
-                    node.name()
-                        + (node.failure().is(RequestFailedException.NO_ANSWER) ? " " : ": ")
-                        + node.failure().detail())
+            .map(node ->
+                node.name()
+                    + (node.failure().is(RequestFailedException.NO_ANSWER) ? " " : ": ")
+                    + node.failure().detail())
             .collect(Collectors.joining("; ", "no node answers (", ")")));
   }
 

@@ -117,15 +117,14 @@ public final class Launcher {
             .setUsageHelpLongOptionsMaxWidth(24);
     Stream.concat(Stream.of(line), line.getSubcommands().values().stream())
         .map(one -> one.getCommandSpec().usageMessage())
-        .forEach(
-            help ->
-                help.synopsisHeading("usage: ")
-                    .abbreviateSynopsis(true)
-                    .sortOptions(false)
-                    .descriptionHeading("%n")
-                    .parameterListHeading("%n")
-                    .optionListHeading("%n")
-                    .footerHeading(help.footer().length == 0 ? "" : "%nExamples:%n"));
+        .forEach(help ->
+            help.synopsisHeading("usage: ")
+                .abbreviateSynopsis(true)
+                .sortOptions(false)
+                .descriptionHeading("%n")
+                .parameterListHeading("%n")
+                .optionListHeading("%n")
+                .footerHeading(help.footer().length == 0 ? "" : "%nExamples:%n"));
     return line;
   }
 

@@ -139,13 +139,12 @@ public final class ClusterFile {
             ? old.replaceAll(Matcher.quoteReplacement(list))
             : text + "\npekko-raft.node {\n" + list + "}\n"; // overrides any earlier list
     Path fresh = file.resolveSibling(NAME + ".new"); // readers must not see a partial file
-    SignalGuard.writing(
-        () ->
-            Files.move(
-                Files.writeString(fresh, changed),
-                file,
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING));
+    SignalGuard.writing(() ->
+        Files.move(
+            Files.writeString(fresh, changed),
+            file,
+            StandardCopyOption.ATOMIC_MOVE,
+            StandardCopyOption.REPLACE_EXISTING));
   }
 
   private static String list(List<Entry> entries) {

@@ -170,12 +170,11 @@ final class Change {
               left,
               (name, group) ->
                   (first.contains(name) || !deadline.hasPassed()) && group.attemptOnce())
-          .forEach(
-              (name, hasEnded) -> {
-                if (hasEnded) {
-                  left.remove(name);
-                }
-              });
+          .forEach((name, hasEnded) -> {
+            if (hasEnded) {
+              left.remove(name);
+            }
+          });
       if (left.isEmpty()) {
         Map<String, T> results = results(all);
         return results.size() == all.size()
@@ -275,12 +274,11 @@ final class Change {
 
   private static <T> Map<String, T> results(Map<String, InGroup<T>> all) {
     Map<String, T> results = new LinkedHashMap<>();
-    all.forEach(
-        (name, group) -> {
-          if (group.result != null) {
-            results.put(name, group.result);
-          }
-        });
+    all.forEach((name, group) -> {
+      if (group.result != null) {
+        results.put(name, group.result);
+      }
+    });
     return results;
   }
 
@@ -307,15 +305,12 @@ final class Change {
     Set<String> done = results(all).keySet();
     List<RequestFailedException> failures = new ArrayList<>();
     Map<String, List<String>> namesByDetail = new LinkedHashMap<>();
-    all.forEach(
-        (name, group) -> {
-          if (!done.contains(name)) {
-            failures.add(group.failure());
-            namesByDetail
-                .computeIfAbsent(group.failure().detail(), any -> new ArrayList<>())
-                .add(name);
-          }
-        });
+    all.forEach((name, group) -> {
+      if (!done.contains(name)) {
+        failures.add(group.failure());
+        namesByDetail.computeIfAbsent(group.failure().detail(), any -> new ArrayList<>()).add(name);
+      }
+    });
     String details =
         namesByDetail.entrySet().stream()
             .limit(GroupNames.FEW)

@@ -32,15 +32,14 @@ record GroupView(Map<String, ?> json, List<String> lines, boolean isGood) {
     Map<String, GroupView> views = ProcessGroups.inEach(groups, (name, group) -> look.apply(group));
     Map<String, Object> byName = new LinkedHashMap<>();
     List<String> lines = new ArrayList<>();
-    views.forEach(
-        (name, view) -> {
-          byName.put(name, view.json());
-          if (!lines.isEmpty()) {
-            lines.add("");
-          }
-          lines.add("group " + name + ":");
-          lines.addAll(view.lines());
-        });
+    views.forEach((name, view) -> {
+      byName.put(name, view.json());
+      if (!lines.isEmpty()) {
+        lines.add("");
+      }
+      lines.add("group " + name + ":");
+      lines.addAll(view.lines());
+    });
     Map<String, Object> json = new LinkedHashMap<>();
     process.only().map(views::get).ifPresent(view -> json.putAll(view.json()));
     json.put("groups", byName);

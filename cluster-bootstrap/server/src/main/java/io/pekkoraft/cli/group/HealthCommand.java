@@ -73,13 +73,12 @@ public final class HealthCommand extends GroupCommand {
 
     List<Health.Problem> problems = new ArrayList<>();
     Map<String, Object> byName = new LinkedHashMap<>();
-    groups.forEach(
-        (name, health) -> {
-          byName.put(name, health.fields());
-          for (Health.Problem problem : health.problems()) {
-            problems.add(new Health.Problem(problem.members(), name + ": " + problem.text()));
-          }
-        });
+    groups.forEach((name, health) -> {
+      byName.put(name, health.fields());
+      for (Health.Problem problem : health.problems()) {
+        problems.add(new Health.Problem(problem.members(), name + ": " + problem.text()));
+      }
+    });
     return print(console, new Health(verdict, problems), lines, Map.of("groups", byName), nodes);
   }
 

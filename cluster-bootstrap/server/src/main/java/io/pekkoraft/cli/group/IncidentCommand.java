@@ -72,10 +72,8 @@ public final class IncidentCommand extends GroupCommand {
     Map<String, RequestFailedException> failures = new TreeMap<>();
     survey.nodes().stream()
         .filter(node -> !node.answers() && !survey.isNonMember(node.id()))
-        .forEach(
-            node ->
-                failures.put(
-                    isOneNode() && node.id().isEmpty() ? "it" : node.name(), node.failure()));
+        .forEach(node ->
+            failures.put(isOneNode() && node.id().isEmpty() ? "it" : node.name(), node.failure()));
     List<Node> members =
         survey.answering().stream().filter(node -> !survey.isNonMember(node.id())).toList();
     for (AdminReply<String> answer : AdminReply.ofAll(members, Admin::record)) {
@@ -88,12 +86,9 @@ public final class IncidentCommand extends GroupCommand {
         failures.put(answer.node().name(), answer.failure().orElseThrow());
       }
     }
-    failures.forEach(
-        (id, failure) ->
-            console.say(
-                id
-                    + " gives no record: "
-                    + (failure.advice().isEmpty() ? DOWN : failure.advice())));
+    failures.forEach((id, failure) ->
+        console.say(
+            id + " gives no record: " + (failure.advice().isEmpty() ? DOWN : failure.advice())));
     if (records.isEmpty()) {
       return console.fail(
           RequestFailedException.refused("NoRecord", "there is no record to draw"), List.of());
@@ -104,11 +99,10 @@ public final class IncidentCommand extends GroupCommand {
   private int draw(Console console, List<Path> records) {
     ToolProvider tool =
         ToolProvider.findFirst(DRAWING_TOOL)
-            .orElseThrow(
-                () ->
-                    RequestFailedException.refused(
-                        "NoTestKit",
-                        "pekko-raft-testkit, which draws the picture, is not on the class path"));
+            .orElseThrow(() ->
+                RequestFailedException.refused(
+                    "NoTestKit",
+                    "pekko-raft-testkit, which draws the picture, is not on the class path"));
     String picture = directory.resolve("incident.html").toString();
     List<String> names = records.stream().map(Path::toString).toList();
     ByteArrayOutputStream said = new ByteArrayOutputStream();

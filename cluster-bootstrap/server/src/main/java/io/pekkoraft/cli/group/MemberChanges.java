@@ -268,11 +268,10 @@ public final class MemberChanges {
       ProcessGroups.inEach(groups, (name, group) -> remainingVoters(group)).values().stream()
           .filter(voters -> !voters.isEmpty() && voters.size() % 2 == 0)
           .findFirst()
-          .ifPresent(
-              voters ->
-                  console.note(
-                      "warning: %d voters remain, %s, of which %d may fail. If you meant a node other than %s, add it with raft add"
-                          .formatted(voters.size(), voters, (voters.size() - 1) / 2, next)));
+          .ifPresent(voters ->
+              console.note(
+                  "warning: %d voters remain, %s, of which %d may fail. If you meant a node other than %s, add it with raft add"
+                      .formatted(voters.size(), voters, (voters.size() - 1) / 2, next)));
     }
 
     private List<String> remainingVoters(Group group) {

@@ -52,13 +52,12 @@ public final class SnapshotCommand extends GroupCommand {
     console.result(
         Map.of("snapshots", rows),
         rows.stream()
-            .map(
-                row ->
-                    (isOneNode() ? "it" : row.id())
-                        + "  "
-                        + (row.index() == null
-                            ? row.error()
-                            : "has a snapshot up to entry " + row.index()))
+            .map(row ->
+                (isOneNode() ? "it" : row.id())
+                    + "  "
+                    + (row.index() == null
+                        ? row.error()
+                        : "has a snapshot up to entry " + row.index()))
             .toList());
     boolean any = rows.stream().anyMatch(row -> row.index() != null);
     boolean all =

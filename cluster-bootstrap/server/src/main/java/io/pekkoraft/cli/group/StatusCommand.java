@@ -109,10 +109,8 @@ public final class StatusCommand extends GroupCommand {
     survey.leaderFirst().stream()
         .limit(1)
         .flatMap(node -> node.status().orElseThrow().members().stream())
-        .forEach(
-            id ->
-                rows.putIfAbsent(
-                    id, new Row(id, "", null, "is not asked: its address is unknown")));
+        .forEach(id ->
+            rows.putIfAbsent(id, new Row(id, "", null, "is not asked: its address is unknown")));
 
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("leader", survey.leader());

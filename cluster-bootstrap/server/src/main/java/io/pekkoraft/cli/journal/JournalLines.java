@@ -99,15 +99,14 @@ final class JournalLines {
                     it.offset().orElse("none")));
     all.stream()
         .filter(ProjectionStatus::isStuck)
-        .forEach(
-            it ->
-                lines.add(
-                    "%s %s is stuck%s: %s"
-                        .formatted(
-                            it.name(),
-                            it.key(),
-                            it.failingEvent().map(at -> " at " + event(at)).orElse(""),
-                            it.failure().orElse("its handler has not answered"))));
+        .forEach(it ->
+            lines.add(
+                "%s %s is stuck%s: %s"
+                    .formatted(
+                        it.name(),
+                        it.key(),
+                        it.failingEvent().map(at -> " at " + event(at)).orElse(""),
+                        it.failure().orElse("its handler has not answered"))));
     return lines;
   }
 
@@ -167,9 +166,8 @@ final class JournalLines {
         item -> rows.add(cells.apply(item).stream().map(cell -> Printable.of(cell)).toList()));
     String format =
         IntStream.range(0, heads.size())
-            .map(
-                column ->
-                    rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow())
+            .map(column ->
+                rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow())
             .mapToObj(width -> "%-" + width + "s")
             .collect(Collectors.joining("  "));
     return rows.stream()

@@ -90,12 +90,11 @@ final class JournalSession {
   int state(String id) {
     StoredItem state =
         await(admin.state(id))
-            .orElseThrow(
-                () ->
-                    RequestFailedException.refused(
-                        "NotFound",
-                        "this id has no durable state. An event-sourced entity has events and"
-                            + " snapshots instead"));
+            .orElseThrow(() ->
+                RequestFailedException.refused(
+                    "NotFound",
+                    "this id has no durable state. An event-sourced entity has events and"
+                        + " snapshots instead"));
     return print(state.fields(), JournalLines.item(state));
   }
 
@@ -134,12 +133,11 @@ final class JournalSession {
             .filter(one -> one.name().equals(name) && one.key().equals(key))
             .flatMap(one -> one.failingEvent().stream())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    RequestFailedException.refused(
-                        "NotStuck",
-                        "no projection with this name and key is stuck at an event; see raft"
-                            + " journal projections"));
+            .orElseThrow(() ->
+                RequestFailedException.refused(
+                    "NotStuck",
+                    "no projection with this name and key is stuck at an event; see raft"
+                        + " journal projections"));
     confirm("the projection leaves out " + JournalLines.event(event), yes);
     return done(admin.skip(name, key, event.offset()), "skipped");
   }

@@ -30,10 +30,9 @@ final class ClassNames {
           files
               .map(path -> modules.relativize(path).toString())
               .filter(path -> path.endsWith(SUFFIX) && !path.endsWith("module-info.class"))
-              .map(
-                  path ->
-                      path.substring(path.indexOf('/') + 1, path.length() - SUFFIX.length())
-                          .replace('/', '.'))
+              .map(path ->
+                  path.substring(path.indexOf('/') + 1, path.length() - SUFFIX.length())
+                      .replace('/', '.'))
               .distinct()
               .sorted()
               .toList();

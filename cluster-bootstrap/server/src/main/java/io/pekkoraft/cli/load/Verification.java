@@ -39,12 +39,11 @@ public final class Verification {
    */
   public static Result compare(NodeClient node, Map<String, byte[]> written) throws IOException {
     Set<String> missing = new HashSet<>(written.keySet());
-    node.readLocal(
-        (key, value) -> {
-          if (Arrays.equals(written.get(key), value)) {
-            missing.remove(key);
-          }
-        });
+    node.readLocal((key, value) -> {
+      if (Arrays.equals(written.get(key), value)) {
+        missing.remove(key);
+      }
+    });
     return new Result(written.size() - missing.size(), missing.stream().findFirst().orElse(""));
   }
 }

@@ -88,15 +88,14 @@ public final class RecoverCommand extends RebuildCommand {
       }
       console.progress("writing the new data directory");
       SecureRandom random = new SecureRandom();
-      SignalGuard.writing(
-          () -> {
-            if (target == null) {
-              lost.recoverInPlace(random::nextLong);
-            } else {
-              lost.recoverInto(target, random::nextLong);
-            }
-            return lost;
-          });
+      SignalGuard.writing(() -> {
+        if (target == null) {
+          lost.recoverInPlace(random::nextLong);
+        } else {
+          lost.recoverInto(target, random::nextLong);
+        }
+        return lost;
+      });
       console.say("");
       console.note(OLD_HOLDERS);
       console.note("If the state is in a database, give each joining member an empty store.");

@@ -74,11 +74,10 @@ public final class RestoreCommand extends RebuildCommand {
     console.during(
         () -> "writing " + into,
         () ->
-            SignalGuard.writing(
-                () -> {
-                  found.restore(node, cluster, into, replace, new SecureRandom()::nextLong);
-                  return into;
-                }));
+            SignalGuard.writing(() -> {
+              found.restore(node, cluster, into, replace, new SecureRandom()::nextLong);
+              return into;
+            }));
     kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
     boolean repairs = !groups.isEmpty() && kept.isPresent();
     if (repairs) {

@@ -57,10 +57,9 @@ public final class ConditionSurvey {
         .ask(process, new RemoteQuestion.Condition(), timeout)
         .handle(
             (answer, failure) -> failure == null ? add(process, answer) : failed(process, failure))
-        .thenCompose(
-            others ->
-                CompletableFuture.allOf(
-                    others.stream().map(this::ask).toArray(CompletableFuture<?>[]::new)))
+        .thenCompose(others ->
+            CompletableFuture.allOf(
+                others.stream().map(this::ask).toArray(CompletableFuture<?>[]::new)))
         .toCompletableFuture();
   }
 

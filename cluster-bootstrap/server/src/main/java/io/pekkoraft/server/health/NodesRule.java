@@ -35,13 +35,12 @@ final class NodesRule {
   NodesRule(String cluster, Map<String, RemoteAnswer> answers, Map<String, String> errors) {
     this.answers = answers;
     this.errors = errors;
-    answers.forEach(
-        (address, answer) -> {
-          if (answer instanceof Condition node && node.cluster().equals(cluster)) {
-            own.put(address, node);
-            nodes.put(address, new Peer(address, node.id(), false, false));
-          }
-        });
+    answers.forEach((address, answer) -> {
+      if (answer instanceof Condition node && node.cluster().equals(cluster)) {
+        own.put(address, node);
+        nodes.put(address, new Peer(address, node.id(), false, false));
+      }
+    });
     own.values().stream()
         .flatMap(node -> node.peers().stream())
         .filter(peer -> peer.inCluster() || !peer.id().isEmpty())

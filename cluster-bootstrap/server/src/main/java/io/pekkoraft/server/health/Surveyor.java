@@ -54,12 +54,11 @@ public final class Surveyor {
    */
   public static CompletionStage<HealthVerdict> judge(List<Source> members, Executor later) {
     return gather(members.stream().map(Surveyor::ask).toList())
-        .thenCompose(
-            answers ->
-                answers.stream()
-                    .max(Comparator.comparing(Answer::status, BY_AUTHORITY))
-                    .map(basis -> conclude(basis, answers, later).thenApply(HealthSurvey::verdict))
-                    .orElse(CompletableFuture.completedFuture(HealthVerdict.NO_GROUP)));
+        .thenCompose(answers ->
+            answers.stream()
+                .max(Comparator.comparing(Answer::status, BY_AUTHORITY))
+                .map(basis -> conclude(basis, answers, later).thenApply(HealthSurvey::verdict))
+                .orElse(CompletableFuture.completedFuture(HealthVerdict.NO_GROUP)));
   }
 
   /**
@@ -113,13 +112,12 @@ public final class Surveyor {
   private CompletionStage<Explanation> why(String group, Member member) {
     return DistantMember.at(system, member.address())
         .why(group, TIMEOUT)
-        .thenApply(
-            why -> {
-              if (!why.status().node().equals(member.id())) {
-                throw new IllegalStateException("another member runs at " + member.address());
-              }
-              return why;
-            });
+        .thenApply(why -> {
+          if (!why.status().node().equals(member.id())) {
+            throw new IllegalStateException("another member runs at " + member.address());
+          }
+          return why;
+        });
   }
 
   private static CompletionStage<Answer> ask(Source source) {
@@ -133,12 +131,11 @@ public final class Surveyor {
   private static CompletionStage<List<Answer>> gather(List<CompletionStage<Answer>> asked) {
     var all = asked.stream().map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .handle(
-            (ended, failure) ->
-                all.stream()
-                    .filter(answer -> !answer.isCompletedExceptionally())
-                    .map(CompletableFuture::join)
-                    .toList());
+        .handle((ended, failure) ->
+            all.stream()
+                .filter(answer -> !answer.isCompletedExceptionally())
+                .map(CompletableFuture::join)
+                .toList());
   }
 
   /**
@@ -159,12 +156,11 @@ public final class Surveyor {
     return CompletableFuture.completedFuture(survey.answer(before.node()).orElseThrow().source())
         .thenComposeAsync(Source::why, later)
         .thenApply(Explanation::status)
-        .handle(
-            (after, failure) ->
-                failure == null
-                    && after.node().equals(before.node())
-                    && after.term() == before.term()
-                    && after.appliedIndex() == before.appliedIndex())
+        .handle((after, failure) ->
+            failure == null
+                && after.node().equals(before.node())
+                && after.term() == before.term()
+                && after.appliedIndex() == before.appliedIndex())
         .thenApply(stalled -> new HealthSurvey(basis.why(), answers, stalled));
   }
 }

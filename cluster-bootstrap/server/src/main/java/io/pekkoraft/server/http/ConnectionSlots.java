@@ -87,11 +87,10 @@ final class ConnectionSlots {
         among.stream()
             .filter(mayBeClosed)
             .max(Comparator.comparingLong(slot -> now - slot.activeNanos));
-    idle.ifPresent(
-        slot -> {
-          slot.remove();
-          slot.close.run();
-        });
+    idle.ifPresent(slot -> {
+      slot.remove();
+      slot.close.run();
+    });
     return idle.isPresent();
   }
 

@@ -100,9 +100,8 @@ final class ConnectionTable {
     Source<ByteString, ?> data =
         entity
             .getDataBytes()
-            .watchTermination(
-                (nothing, end) ->
-                    end.whenCompleteAsync((done, failure) -> slot.answered(), Runnable::run));
+            .watchTermination((nothing, end) ->
+                end.whenCompleteAsync((done, failure) -> slot.answered(), Runnable::run));
     OptionalLong length = entity.getContentLengthOption();
     return answer.withEntity(
         length.isPresent()

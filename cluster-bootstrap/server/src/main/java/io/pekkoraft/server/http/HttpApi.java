@@ -128,9 +128,8 @@ public final class HttpApi {
     }
     CompletionStage<HttpResponse> answer = routes.run(route, call);
     return route.isRead()
-        ? answer.thenApply(
-            read ->
-                underConditions(RequestCheck.namingIgnored(read, route, call.target()), conditions))
+        ? answer.thenApply(read ->
+            underConditions(RequestCheck.namingIgnored(read, route, call.target()), conditions))
         : answer;
   }
 

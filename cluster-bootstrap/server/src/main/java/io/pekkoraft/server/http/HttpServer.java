@@ -37,21 +37,20 @@ public final class HttpServer {
             api.limits());
     return listener
         .bind(host, port)
-        .thenApply(
-            binding -> {
-              CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-              shutdown.addTask(
-                  // This phase runs before the connections are closed. Closing them first would
-                  // abort pending requests.
-                  CoordinatedShutdown.PhaseServiceUnbind(),
-                  "pekko-raft-answer-http",
-                  () -> binding.unbind().thenCombine(api.end(GRACE), (one, other) -> Done.done()));
-              shutdown.addTask(
-                  CoordinatedShutdown.PhaseServiceRequestsDone(),
-                  "pekko-raft-close-http",
-                  () -> listener.close(GRACE));
-              return binding;
-            });
+        .thenApply(binding -> {
+          CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+          shutdown.addTask(
+              // This phase runs before the connections are closed. Closing them first would
+              // abort pending requests.
+              CoordinatedShutdown.PhaseServiceUnbind(),
+              "pekko-raft-answer-http",
+              () -> binding.unbind().thenCombine(api.end(GRACE), (one, other) -> Done.done()));
+          shutdown.addTask(
+              CoordinatedShutdown.PhaseServiceRequestsDone(),
+              "pekko-raft-close-http",
+              () -> listener.close(GRACE));
+          return binding;
+        });
   }
 
   /**

@@ -98,11 +98,10 @@ final class Listener {
   CompletionStage<Done> close(Duration grace) {
     noMoreRequests.shutdown();
     return allClosed(grace)
-        .thenCompose(
-            done -> {
-              connections.abandonRequests();
-              return allClosed(LAST_ANSWERS);
-            });
+        .thenCompose(done -> {
+          connections.abandonRequests();
+          return allClosed(LAST_ANSWERS);
+        });
   }
 
   private CompletionStage<Done> allClosed(Duration longest) {
@@ -128,9 +127,8 @@ final class Listener {
     UnparsedInput unparsed = new UnparsedInput(limits, close);
     Flow<HttpRequest, HttpResponse, ?> answers =
         Flow.of(HttpRequest.class)
-            .map(
-                request ->
-                    unparsed.parsed(request).addAttribute(RequestMemory.DROP_CONNECTION, close))
+            .map(request ->
+                unparsed.parsed(request).addAttribute(RequestMemory.DROP_CONNECTION, close))
             .via(noMoreRequests.flow())
             .mapAsync(1, request -> connections.answer(slot, request));
     Flow<SslTlsInbound, SslTlsOutbound, ?> http = Flow.fromGraph(unparsed).via(layer.join(answers));
@@ -152,20 +150,18 @@ final class Listener {
             .via(drop.flow())
             .via(tls().reversed().join(http))
             .via(drop.flow())
-            .map(
-                bytes -> {
-                  slot.wrote();
-                  return bytes;
-                })
+            .map(bytes -> {
+              slot.wrote();
+              return bytes;
+            })
             .via(completing(output)),
         system);
   }
 
   private static Flow<ByteString, ByteString, ?> completing(CompletableFuture<Void> atEnd) {
     return Flow.of(ByteString.class)
-        .watchTermination(
-            (nothing, end) ->
-                end.whenCompleteAsync((done, failure) -> atEnd.complete(null), Runnable::run));
+        .watchTermination((nothing, end) ->
+            end.whenCompleteAsync((done, failure) -> atEnd.complete(null), Runnable::run));
   }
 
   private BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls() {

@@ -67,11 +67,10 @@ final class UnparsedInput extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbo
     Source<ByteString, ?> data =
         entity
             .getDataBytes()
-            .map(
-                bytes -> {
-                  handedOn();
-                  return bytes;
-                });
+            .map(bytes -> {
+              handedOn();
+              return bytes;
+            });
     OptionalLong length = entity.getContentLengthOption();
     return request
         .withEntity(

@@ -114,27 +114,24 @@ public final class Members {
    * expected}.
    */
   public CompletionStage<MembersResponse> change(Map<String, ?> asked) {
-    return change(
-        present -> {
-          if (asked.containsKey(EXPECTED) && !isExpected(present, asked.get(EXPECTED))) {
-            throw new RefusedException(
-                Cause.OTHER_MEMBERS,
-                "the current members differ from the expected ones, and are: "
-                    + present.describe());
-          }
-          return wanted(present, asked);
-        });
+    return change(present -> {
+      if (asked.containsKey(EXPECTED) && !isExpected(present, asked.get(EXPECTED))) {
+        throw new RefusedException(
+            Cause.OTHER_MEMBERS,
+            "the current members differ from the expected ones, and are: " + present.describe());
+      }
+      return wanted(present, asked);
+    });
   }
 
   public CompletionStage<MembersResponse> remove(String id) {
-    return change(
-        present -> {
-          NodeId member = NodeId.of(id);
-          if (present.member(member) == null) {
-            throw new RefusedException(Cause.NOT_FOUND, "'" + id + "' is no member of the group");
-          }
-          return present.without(member);
-        });
+    return change(present -> {
+      NodeId member = NodeId.of(id);
+      if (present.member(member) == null) {
+        throw new RefusedException(Cause.NOT_FOUND, "'" + id + "' is no member of the group");
+      }
+      return present.without(member);
+    });
   }
 
   /** Succeeds once the group has committed a configuration without this member. */
@@ -255,11 +252,10 @@ public final class Members {
     }
     return group
         .transferLeadership(target, timeout)
-        .thenApply(
-            outcome ->
-                outcome instanceof TransferOutcome.Transferred done
-                    ? MembersResponse.done(null, Map.of("leader", where.describe(done.leader())))
-                    : MembersResponse.of(outcome));
+        .thenApply(outcome ->
+            outcome instanceof TransferOutcome.Transferred done
+                ? MembersResponse.done(null, Map.of("leader", where.describe(done.leader())))
+                : MembersResponse.of(outcome));
   }
 
   // --- listing

@@ -31,10 +31,8 @@ class DownloadTest {
     server.start();
     try {
       NodeClient node = new NodeClient("127.0.0.1:" + server.getAddress().getPort(), (Path) null);
-      assertThatThrownBy(
-              () ->
-                  new HttpAdmin(node)
-                      .backup(directory.resolve("kv.backup"), false, new AtomicLong()))
+      assertThatThrownBy(() ->
+              new HttpAdmin(node).backup(directory.resolve("kv.backup"), false, new AtomicLong()))
           .isInstanceOf(RequestFailedException.class);
       assertThat(directory).isEmptyDirectory();
     } finally {

@@ -58,9 +58,8 @@ class HealthVerdictTest {
               stopped ? new StoppedApplying(2, 0, reason, "") : null,
               members.members().stream()
                   .map(Member::id)
-                  .map(
-                      one ->
-                          new MemberProgress(one, hears.contains(one), 0, 0, 1, 0, Duration.ZERO))
+                  .map(one ->
+                      new MemberProgress(one, hears.contains(one), 0, 0, 1, 0, Duration.ZERO))
                   .toList(),
               "",
               false,

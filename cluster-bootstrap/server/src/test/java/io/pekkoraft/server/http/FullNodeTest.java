@@ -217,11 +217,10 @@ class FullNodeTest {
     assertThat(newcomer.replaceIdle()).isFalse();
 
     assertThat(text(listing)).startsWith("key\t");
-    await(
-        () -> {
-          nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
-          return dropped.get() > 0 || newcomer.replaceIdle();
-        });
+    await(() -> {
+      nanos.addAndGet(ConnectionSlots.IDLE.toNanos());
+      return dropped.get() > 0 || newcomer.replaceIdle();
+    });
   }
 
   @Test

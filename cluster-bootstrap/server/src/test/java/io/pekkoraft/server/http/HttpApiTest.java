@@ -124,13 +124,12 @@ class HttpApiTest {
             "?consistency=at-most:500ms", ReadConsistency.atMost(Duration.ofMillis(500)),
             "?consistency=at-most:2s", ReadConsistency.atMost(Duration.ofSeconds(2)),
             "?consistency=not-before:17", ReadConsistency.notBefore(17));
-    all.forEach(
-        (query, consistency) -> {
-          HttpResponse read = answer(get("/kv/a" + query));
-          assertThat(body(read)).isEqualTo("v");
-          assertThat(header(read, "Raft-Index")).isEqualTo("1");
-          assertThat(node.asked).isEqualTo(consistency);
-        });
+    all.forEach((query, consistency) -> {
+      HttpResponse read = answer(get("/kv/a" + query));
+      assertThat(body(read)).isEqualTo("v");
+      assertThat(header(read, "Raft-Index")).isEqualTo("1");
+      assertThat(node.asked).isEqualTo(consistency);
+    });
     assertThat(node.index).isEqualTo(1);
   }
 

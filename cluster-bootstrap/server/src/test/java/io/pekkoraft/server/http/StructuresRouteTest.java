@@ -131,13 +131,12 @@ class StructuresRouteTest {
     CompletableFuture<String> next =
         new Curl(node, materializer)
             .ask("curl /watch/m")
-            .thenCompose(
-                response ->
-                    response
-                        .entity()
-                        .getDataBytes()
-                        .take(1)
-                        .runFold(ByteString.emptyByteString(), ByteString::concat, materializer))
+            .thenCompose(response ->
+                response
+                    .entity()
+                    .getDataBytes()
+                    .take(1)
+                    .runFold(ByteString.emptyByteString(), ByteString::concat, materializer))
             .thenApply(ByteString::utf8String);
     while (!next.isDone()) { // the watch sees only changes made after it has started
       curl("curl -X DELETE /map/m/a");

@@ -157,13 +157,12 @@ class ServerStateTest {
         };
     CapturedState captured = state.capture();
     FutureTask<Boolean> writing =
-        new FutureTask<>(
-            () -> {
-              try (captured) {
-                captured.writeTo(slowDisk);
-                return true;
-              }
-            });
+        new FutureTask<>(() -> {
+          try (captured) {
+            captured.writeTo(slowDisk);
+            return true;
+          }
+        });
     new Thread(writing).start();
     try {
       writes.await();

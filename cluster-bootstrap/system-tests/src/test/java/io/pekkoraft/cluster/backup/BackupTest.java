@@ -483,11 +483,10 @@ class BackupTest {
     assertThat(BackupSchedule.Settings.of(ConfigFactory.parseString(wanted)).every())
         .isEqualTo(Duration.ofHours(1));
     for (String wrong : List.of("every = 1 s", "every = 1 ms, directory = x", "keep = 0")) {
-      assertThatThrownBy(
-              () ->
-                  BackupSchedule.Settings.of(
-                      ConfigFactory.parseString("pekko-raft.backup { " + wrong + " }")
-                          .withFallback(ConfigFactory.defaultReference())))
+      assertThatThrownBy(() ->
+              BackupSchedule.Settings.of(
+                  ConfigFactory.parseString("pekko-raft.backup { " + wrong + " }")
+                      .withFallback(ConfigFactory.defaultReference())))
           .isInstanceOf(OperatorException.class)
           .hasMessageStartingWith("pekko-raft.backup.");
     }

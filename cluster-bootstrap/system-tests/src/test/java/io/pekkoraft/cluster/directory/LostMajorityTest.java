@@ -191,15 +191,10 @@ public class LostMajorityTest {
       assertThatThrownBy(() -> lost.recoverInto(recovered, () -> 1))
           .hasMessageContaining("is unfinished");
     }
-    assertThatThrownBy(
-            () ->
-                DataDirectory.open(
-                        new DirectoryStorageProvider(),
-                        recovered,
-                        "stored",
-                        NodeId.of("a"),
-                        () -> 1)
-                    .close())
+    assertThatThrownBy(() ->
+            DataDirectory.open(
+                    new DirectoryStorageProvider(), recovered, "stored", NodeId.of("a"), () -> 1)
+                .close())
         .hasMessageContaining("was cut short");
     assertThatThrownBy(() -> inspectSurvivors(recovered)).hasMessageContaining("was cut short");
     assertThat(verificationErrors(recovered)).contains("was cut short");
@@ -227,9 +222,8 @@ public class LostMajorityTest {
           .contains("group 'kv', members: a, b, c")
           .anyMatch(line -> line.startsWith("  * b has entries to "))
           .anyMatch(line -> line.startsWith("  goes on from b, with all "))
-          .anyMatch(
-              line ->
-                  line.startsWith("  may be lost: writes that the other members have confirmed"));
+          .anyMatch(line ->
+              line.startsWith("  may be lost: writes that the other members have confirmed"));
     }
     assertThatThrownBy(() -> inspectSurvivors(a, b))
         .hasMessageContainingAll("no majority is lost", "older copy");

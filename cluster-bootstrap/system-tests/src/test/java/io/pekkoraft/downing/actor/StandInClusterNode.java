@@ -172,21 +172,20 @@ public final class StandInClusterNode implements ClusterMembership {
 
   @Override
   public void onEvent(Object event, NodeAgent agent) {
-    view.forEach(
-        (node, isMember) -> {
-          if (isMember.equals(announced.put(node, isMember))) {
-            return;
-          }
-          if (isMember) {
-            agent.onMember(node);
-          } else if (!left.contains(node)) {
-            agent.onRemoved(node);
-          } else if (node.equals(self)) {
-            agent.resign(Expulsion.Cause.LEFT);
-          } else {
-            agent.onLeft(node, TimeAndChance.of(system).monotonicNanos());
-          }
-        });
+    view.forEach((node, isMember) -> {
+      if (isMember.equals(announced.put(node, isMember))) {
+        return;
+      }
+      if (isMember) {
+        agent.onMember(node);
+      } else if (!left.contains(node)) {
+        agent.onRemoved(node);
+      } else if (node.equals(self)) {
+        agent.resign(Expulsion.Cause.LEFT);
+      } else {
+        agent.onLeft(node, TimeAndChance.of(system).monotonicNanos());
+      }
+    });
   }
 
   @Override

@@ -168,11 +168,10 @@ public final class BusyCluster implements AutoCloseable {
     Waiting.await(id + " leads")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              processes.tellAll("lead " + id);
-              return ledAsAsked.containsAll(IDS);
-            });
+        .until(() -> {
+          processes.tellAll("lead " + id);
+          return ledAsAsked.containsAll(IDS);
+        });
   }
 
   ChildProcess process(String id) {

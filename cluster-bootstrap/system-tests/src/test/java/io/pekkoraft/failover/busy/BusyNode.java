@@ -86,13 +86,12 @@ public final class BusyNode {
     RaftMember member = PekkoRaft.get(system).group("coordination").orElseThrow();
     member
         .status()
-        .thenAccept(
-            status -> {
-              if (leader.equals(status.leader())) {
-                Report.say("led");
-              } else {
-                member.transferLeadership(leader, Duration.ofSeconds(5));
-              }
-            });
+        .thenAccept(status -> {
+          if (leader.equals(status.leader())) {
+            Report.say("led");
+          } else {
+            member.transferLeadership(leader, Duration.ofSeconds(5));
+          }
+        });
   }
 }

@@ -19,16 +19,14 @@ final class RollingMove {
   // docs: begin move
   static <M> ActorRef<M> firstRelease(ActorSystem<?> system, RaftSingletonActor<M> actor) {
     Behavior<M> forwarder =
-        Behaviors.setup(
-            context -> {
-              // Pekko runs this only after the previous instance has stopped.
-              ActorRef<M> proxy = RaftSingleton.get(system).init(actor);
-              return Behaviors.receiveMessage(
-                  message -> {
-                    proxy.tell(message);
-                    return Behaviors.same();
-                  });
-            });
+        Behaviors.setup(context -> {
+          // Pekko runs this only after the previous instance has stopped.
+          ActorRef<M> proxy = RaftSingleton.get(system).init(actor);
+          return Behaviors.receiveMessage(message -> {
+            proxy.tell(message);
+            return Behaviors.same();
+          });
+        });
     return ClusterSingleton.get(system).init(SingletonActor.of(forwarder, actor.name()));
   }
 

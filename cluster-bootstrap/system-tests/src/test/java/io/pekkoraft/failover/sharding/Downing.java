@@ -58,9 +58,8 @@ enum Downing {
     return Stream.of(RAFT, RAFT_5S, SBR, SBR_TUNED)
         .filter(downing -> downing.id().equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no variant " + id + "; there are raft, raft-5s, sbr and sbr-tuned"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no variant " + id + "; there are raft, raft-5s, sbr and sbr-tuned"));
   }
 }

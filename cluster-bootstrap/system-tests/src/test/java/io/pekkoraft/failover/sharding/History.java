@@ -135,10 +135,9 @@ final class History {
    */
   private boolean wasFrozenInside(Instance instance) {
     return freezes.stream()
-        .anyMatch(
-            freeze ->
-                freeze.node().equals(instance.node)
-                    && instance.last.takenNanos() < freeze.resumed()
-                    && instance.last.beganNanos() >= freeze.resumed());
+        .anyMatch(freeze ->
+            freeze.node().equals(instance.node)
+                && instance.last.takenNanos() < freeze.resumed()
+                && instance.last.beganNanos() >= freeze.resumed());
   }
 }

@@ -44,34 +44,32 @@ final class Plain {
   static Behavior<String> streaming() {
     return Watched.of(
         STREAMING,
-        Behaviors.setup(
-            context -> {
-              long began = System.nanoTime();
-              Runnable report = () -> Report.say("ticked", began, System.nanoTime());
-              Cancellable stream =
-                  Source.tick(Duration.ZERO, TICK, report)
-                      .to(Sink.foreach(Runnable::run))
-                      .run(context.getSystem());
-              return answering(
-                  context.getSystem(),
-                  () -> {
-                    // Reports a last tick. After a freeze, the stream itself may or may not tick
-                    // before the stop message arrives, and the result must not depend on that.
-                    report.run();
-                    stream.cancel();
-                  });
-            }));
+        Behaviors.setup(context -> {
+          long began = System.nanoTime();
+          Runnable report = () -> Report.say("ticked", began, System.nanoTime());
+          Cancellable stream =
+              Source.tick(Duration.ZERO, TICK, report)
+                  .to(Sink.foreach(Runnable::run))
+                  .run(context.getSystem());
+          return answering(
+              context.getSystem(),
+              () -> {
+                // Reports a last tick. After a freeze, the stream itself may or may not tick
+                // before the stop message arrives, and the result must not depend on that.
+                report.run();
+                stream.cancel();
+              });
+        }));
   }
 
   private static Behavior<String> answering(ActorSystem<?> system, Runnable atStopMessage) {
-    return Behaviors.receiveMessage(
-        command -> {
-          if (command.equals(Watched.STOP)) {
-            atStopMessage.run();
-            return Behaviors.stopped();
-          }
-          ActorRefResolver.get(system).<Long>resolveActorRef(command.split(" ", 2)[1]).tell(0L);
-          return Behaviors.same();
-        });
+    return Behaviors.receiveMessage(command -> {
+      if (command.equals(Watched.STOP)) {
+        atStopMessage.run();
+        return Behaviors.stopped();
+      }
+      ActorRefResolver.get(system).<Long>resolveActorRef(command.split(" ", 2)[1]).tell(0L);
+      return Behaviors.same();
+    });
   }
 }

@@ -49,9 +49,8 @@ final class Relays implements AutoCloseable {
   /** The Artery address of each node, as {@code host:port}. */
   Map<String, String> addresses() {
     Map<String, String> addresses = new LinkedHashMap<>();
-    nodes.forEach(
-        (id, node) ->
-            addresses.put(id, LOOPBACK.getHostAddress() + ":" + node.artery().announced()));
+    nodes.forEach((id, node) ->
+        addresses.put(id, LOOPBACK.getHostAddress() + ":" + node.artery().announced()));
     return addresses;
   }
 
@@ -67,11 +66,10 @@ final class Relays implements AutoCloseable {
 
   synchronized void started(String id, long pid) {
     ProcessHandle.of(pid)
-        .ifPresent(
-            process -> {
-              processes.put(id, process);
-              var unused = process.onExit().thenRun(this::update);
-            });
+        .ifPresent(process -> {
+          processes.put(id, process);
+          var unused = process.onExit().thenRun(this::update);
+        });
     update();
   }
 
@@ -92,32 +90,30 @@ final class Relays implements AutoCloseable {
   }
 
   private synchronized void update() {
-    nodes.forEach(
-        (id, node) -> {
-          ProcessHandle process = processes.get(id);
-          // An isolated node must look silent, so its relays do not refuse connections.
-          boolean accepts = id.equals(isolated) || (process != null && process.isAlive());
-          if (!accepts) {
-            node.listeners().forEach(Relays::stopListening);
-            node.listeners().clear();
-          } else if (node.listeners().isEmpty()) {
-            node.listeners().add(listen(id, node.artery()));
-            node.listeners().add(listen(id, node.lane()));
-          }
-        });
+    nodes.forEach((id, node) -> {
+      ProcessHandle process = processes.get(id);
+      // An isolated node must look silent, so its relays do not refuse connections.
+      boolean accepts = id.equals(isolated) || (process != null && process.isAlive());
+      if (!accepts) {
+        node.listeners().forEach(Relays::stopListening);
+        node.listeners().clear();
+      } else if (node.listeners().isEmpty()) {
+        node.listeners().add(listen(id, node.artery()));
+        node.listeners().add(listen(id, node.lane()));
+      }
+    });
     notifyAll();
   }
 
   private ServerSocket listen(String id, Route route) {
     try {
       ServerSocket listener = new ServerSocket(route.announced(), 50, LOOPBACK);
-      inBackground(
-          () -> {
-            while (true) {
-              Socket caller = listener.accept();
-              inBackground(() -> relay(caller, id, route.bound()));
-            }
-          });
+      inBackground(() -> {
+        while (true) {
+          Socket caller = listener.accept();
+          inBackground(() -> relay(caller, id, route.bound()));
+        }
+      });
       return listener;
     } catch (IOException taken) {
       throw new UncheckedIOException(taken);

@@ -89,11 +89,10 @@ class ResolverComparisonIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource("faults")
   void a_fault_causes_no_greater_losses_than_with_the_resolver(Fault fault) throws Exception {
-    onBothSides(
-        side -> {
-          side.prepare();
-          return side;
-        });
+    onBothSides(side -> {
+      side.prepare();
+      return side;
+    });
     System.out.printf("%s %s%n", LocalTime.now(ZoneId.systemDefault()), fault);
     List<Outcome> outcomes = onBothSides(side -> side.play(fault.script()));
 
@@ -148,15 +147,14 @@ class ResolverComparisonIT {
   private <T> List<T> onBothSides(Step<T> step) throws Exception {
     List<Callable<T>> tasks = new ArrayList<>();
     for (ComparedCluster side : sides) {
-      tasks.add(
-          () -> {
-            try {
-              return step.on(side);
-            } catch (Exception | AssertionError failed) {
-              side.abandon();
-              throw failed;
-            }
-          });
+      tasks.add(() -> {
+        try {
+          return step.on(side);
+        } catch (Exception | AssertionError failed) {
+          side.abandon();
+          throw failed;
+        }
+      });
     }
     List<T> results = new ArrayList<>();
     for (Future<T> result : threads.invokeAll(tasks)) {

@@ -202,9 +202,8 @@ final class ShardedCluster implements AutoCloseable {
                         : JdbcProjections.SETTINGS + SlowDisk.SETTINGS + STEADY),
                 hostAndPort(id, "hostname"),
                 seeds.stream()
-                    .map(
-                        seed ->
-                            "\"pekko://%s@%s\"".formatted(ShardedNode.SYSTEM, addresses.get(seed)))
+                    .map(seed ->
+                        "\"pekko://%s@%s\"".formatted(ShardedNode.SYSTEM, addresses.get(seed)))
                     .toList(),
                 voters.stream()
                     .map(voter -> "{ id = %s, %s }".formatted(voter, hostAndPort(voter, "host")))
@@ -308,11 +307,10 @@ final class ShardedCluster implements AutoCloseable {
   boolean isOneCluster(List<String> nodes, long sinceNanos) {
     return nodes.stream()
         .map(this::view)
-        .allMatch(
-            view ->
-                view.nanos() > sinceNanos
-                    && view.up() == nodes.size()
-                    && view.membersHash() == view(nodes.get(0)).membersHash());
+        .allMatch(view ->
+            view.nanos() > sinceNanos
+                && view.up() == nodes.size()
+                && view.membersHash() == view(nodes.get(0)).membersHash());
   }
 
   private void awaitOneCluster() throws InterruptedException {

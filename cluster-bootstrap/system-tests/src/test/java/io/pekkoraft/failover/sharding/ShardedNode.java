@@ -166,11 +166,10 @@ public final class ShardedNode {
   public static void main(String[] arguments) throws SQLException {
     // Exit if startup fails, for example on a Pekko timeout, so that no half-started node remains.
     Thread.currentThread()
-        .setUncaughtExceptionHandler(
-            (main, failure) -> {
-              LoggerFactory.getLogger(ShardedNode.class).error("The start failed", failure);
-              Runtime.getRuntime().halt(1);
-            });
+        .setUncaughtExceptionHandler((main, failure) -> {
+          LoggerFactory.getLogger(ShardedNode.class).error("The start failed", failure);
+          Runtime.getRuntime().halt(1);
+        });
     ShardedNode node = new ShardedNode(Integer.parseInt(arguments[0]), !arguments[2].isEmpty());
     if (node.isCompared) {
       JdbcProjections.start(node.system, arguments[2]);
@@ -327,15 +326,14 @@ public final class ShardedNode {
       Report.say("asked", entity, number, System.nanoTime());
     }
     return ask(entity, incarnation + "/" + number)
-        .whenComplete(
-            (count, failure) -> {
-              if (failure != null) {
-                Report.say("failed", entity);
-              } else if (isCompared) {
-                Report.say("answered", entity, number, System.nanoTime());
-              }
-              to.open.decrementAndGet();
-            });
+        .whenComplete((count, failure) -> {
+          if (failure != null) {
+            Report.say("failed", entity);
+          } else if (isCompared) {
+            Report.say("answered", entity, number, System.nanoTime());
+          }
+          to.open.decrementAndGet();
+        });
   }
 
   private void keepWriting() {
@@ -363,25 +361,23 @@ public final class ShardedNode {
     RaftReadJournal journal = RaftReadJournal.get(system);
     Source.range(0, shards)
         .map(this::entity)
-        .flatMapConcat(
-            entity ->
-                journal
-                    .currentEventsByPersistenceId(
-                        PersistenceId.of(Tally.TYPE, entity).id(), 0, Long.MAX_VALUE)
-                    .map(stored -> List.of(id, entity, stored.sequenceNr(), stored.event())))
+        .flatMapConcat(entity ->
+            journal
+                .currentEventsByPersistenceId(
+                    PersistenceId.of(Tally.TYPE, entity).id(), 0, Long.MAX_VALUE)
+                .map(stored -> List.of(id, entity, stored.sequenceNr(), stored.event())))
         .runWith(Sink.seq(), system)
-        .whenComplete(
-            (events, failure) -> {
-              if (failure == null) {
-                events.forEach(event -> Report.say("stored", event.toArray()));
-                Report.say("swept", id, System.nanoTime());
-              } else {
-                system.log().warn("The journal is read again", failure);
-                system
-                    .scheduler()
-                    .scheduleOnce(RETRY, () -> readJournal(id), system.executionContext());
-              }
-            });
+        .whenComplete((events, failure) -> {
+          if (failure == null) {
+            events.forEach(event -> Report.say("stored", event.toArray()));
+            Report.say("swept", id, System.nanoTime());
+          } else {
+            system.log().warn("The journal is read again", failure);
+            system
+                .scheduler()
+                .scheduleOnce(RETRY, () -> readJournal(id), system.executionContext());
+          }
+        });
   }
 
   /**

@@ -80,12 +80,11 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
       writingSinceNanos = OptionalLong.of(began);
       return Effect()
           .persist(words[0])
-          .thenRun(
-              (Long stored) -> {
-                writingSinceNanos = OptionalLong.empty();
-                Report.say("confirmed", id, instance, stored, words[0]);
-                replyTo.tell(stored);
-              });
+          .thenRun((Long stored) -> {
+            writingSinceNanos = OptionalLong.empty();
+            Report.say("confirmed", id, instance, stored, words[0]);
+            replyTo.tell(stored);
+          });
     };
   }
 

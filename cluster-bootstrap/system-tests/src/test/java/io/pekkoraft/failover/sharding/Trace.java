@@ -162,10 +162,9 @@ final class Trace {
   synchronized boolean answers(List<String> senders, List<String> entities, long sinceNanos) {
     return senders.stream()
         .flatMap(sender -> entities.stream().map(entity -> route(sender, entity)))
-        .allMatch(
-            route ->
-                route.requests().values().stream()
-                    .anyMatch(one -> one.askedNanos > sinceNanos && one.answeredNanos != NEVER));
+        .allMatch(route ->
+            route.requests().values().stream()
+                .anyMatch(one -> one.askedNanos > sinceNanos && one.answeredNanos != NEVER));
   }
 
   /** Returns all losses except the repeated events, which are in the database. */

@@ -89,13 +89,12 @@ final class Reports {
   /** Removes and returns the reports collected since the last call. */
   Collected take() {
     List<Collected> result = new ArrayList<>();
-    board.change(
-        () -> {
-          result.add(new Collected(started, handled, accesses));
-          started = new ArrayList<>();
-          handled = new ArrayList<>();
-          accesses = new ArrayList<>();
-        });
+    board.change(() -> {
+      result.add(new Collected(started, handled, accesses));
+      started = new ArrayList<>();
+      handled = new ArrayList<>();
+      accesses = new ArrayList<>();
+    });
     return result.get(0);
   }
 }

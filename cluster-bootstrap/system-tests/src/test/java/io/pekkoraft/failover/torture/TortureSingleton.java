@@ -123,18 +123,16 @@ public final class TortureSingleton {
     return wanted.isEmpty()
         ? possible
         : Stream.of(wanted.split(",", -1))
-            .map(
-                id ->
-                    possible.stream()
-                        .filter(kind -> kind.id().equals(id))
-                        .findFirst()
-                        .orElseThrow(
-                            () ->
-                                new IllegalArgumentException(
-                                    "no kind "
-                                        + id
-                                        + " here; there are "
-                                        + possible.stream().map(Kind::id).toList())))
+            .map(id ->
+                possible.stream()
+                    .filter(kind -> kind.id().equals(id))
+                    .findFirst()
+                    .orElseThrow(() ->
+                        new IllegalArgumentException(
+                            "no kind "
+                                + id
+                                + " here; there are "
+                                + possible.stream().map(Kind::id).toList())))
             .toList();
   }
 
@@ -166,16 +164,15 @@ public final class TortureSingleton {
     Map<Violation.Rule, List<Violation>> fresh =
         all.subList(reported, all.size()).stream().collect(Collectors.groupingBy(Violation::rule));
     reported = all.size();
-    fresh.forEach(
-        (rule, violations) ->
-            System.out.printf(
-                Locale.ROOT,
-                "VIOLATION in round %d of --seed %d: %s, %,d times, first: %s%n",
-                number,
-                seed,
-                rule,
-                violations.size(),
-                violations.get(0).details()));
+    fresh.forEach((rule, violations) ->
+        System.out.printf(
+            Locale.ROOT,
+            "VIOLATION in round %d of --seed %d: %s, %,d times, first: %s%n",
+            number,
+            seed,
+            rule,
+            violations.size(),
+            violations.get(0).details()));
   }
 
   private void print(List<Kind> kinds, HandlerRules rules) {

@@ -73,11 +73,10 @@ class JournalToolsTest {
     new Note(client, "1").append("noted" + "x".repeat(400_000)).join();
     Supplier<Handler<EventEnvelope<String>>> handlers =
         () ->
-            Handler.fromFunction(
-                next ->
-                    next.event().equals(POISON)
-                        ? failedFuture(new IOException(POISON))
-                        : completedFuture(Done.done()));
+            Handler.fromFunction(next ->
+                next.event().equals(POISON)
+                    ? failedFuture(new IOException(POISON))
+                    : completedFuture(Done.done()));
     var source =
         EventSourcedProvider.<String>eventsByTag(client, RaftReadJournal.IDENTIFIER, "diaries");
     client.systemActorOf(

@@ -237,10 +237,9 @@ class LostDisksIT {
   private void launch(String ids, String listed, String settings) throws IOException {
     List<String> members =
         each(listed).stream()
-            .map(
-                one ->
-                    "{ id = %s, host = 127.0.0.1, port = %d }"
-                        .formatted(one, ports.get(ALL.indexOf(one))))
+            .map(one ->
+                "{ id = %s, host = 127.0.0.1, port = %d }"
+                    .formatted(one, ports.get(ALL.indexOf(one))))
             .toList();
     for (String id : each(ids)) {
       Path own = Objects.requireNonNull(homes.get(id));

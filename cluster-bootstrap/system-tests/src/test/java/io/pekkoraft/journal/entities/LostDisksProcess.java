@@ -56,11 +56,10 @@ final class LostDisksProcess {
       case "replicas" ->
           RaftJournal.get(system)
               .placement(LIMIT)
-              .thenApply(
-                  it ->
-                      it.isSettled()
-                          ? it.nodes().size() + " nodes, " + it.replicas().get("journal")
-                          : "moving");
+              .thenApply(it ->
+                  it.isSettled()
+                      ? it.nodes().size() + " nodes, " + it.replicas().get("journal")
+                      : "moving");
       case "voters" -> {
         CompletionStage<Integer> fewest = CompletableFuture.completedFuture(Integer.MAX_VALUE);
         for (RaftMember member : RaftJournal.get(system).members()) {

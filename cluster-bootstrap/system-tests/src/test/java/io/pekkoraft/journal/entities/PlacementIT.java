@@ -100,10 +100,9 @@ class PlacementIT {
     Path own = Files.createDirectory(directory.resolve(id));
     List<String> members =
         each(listed).stream()
-            .map(
-                one ->
-                    "{ id = %s, host = 127.0.0.1, port = %d }"
-                        .formatted(one, ports.get(ALL.indexOf(one))))
+            .map(one ->
+                "{ id = %s, host = 127.0.0.1, port = %d }"
+                    .formatted(one, ports.get(ALL.indexOf(one))))
             .toList();
     String config =
         SETTINGS.formatted(

@@ -151,12 +151,11 @@ class RandomMigrationTest {
             new AtomicInteger(random.nextInt(latest == LEAST_REPORTS ? 0 : 1, latest));
         JournalMigration migration =
             jdbc(system)
-                .onProgress(
-                    (step, items) -> {
-                      if (left.getAndDecrement() == 0) {
-                        throw new IllegalStateException("interrupted");
-                      }
-                    });
+                .onProgress((step, items) -> {
+                  if (left.getAndDecrement() == 0) {
+                    throw new IllegalStateException("interrupted");
+                  }
+                });
         assertThatThrownBy(() -> action.accept(migration)).hasMessage("interrupted");
         assertLocked();
       }

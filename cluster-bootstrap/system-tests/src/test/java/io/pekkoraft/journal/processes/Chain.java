@@ -89,13 +89,12 @@ final class Chain extends EventSourcedBehavior<Chain.Write, String, String> {
     long first = lastSequenceNumber(context) + 1;
     return Effect()
         .persist(events)
-        .thenRun(
-            () -> {
-              for (int i = 0; i < events.size(); i++) {
-                Report.say("confirmed", id, first + i, nameOf(events.get(i)), System.nanoTime());
-              }
-              context.scheduleOnce(PAUSE, context.getSelf(), new Write(remaining - 1));
-            });
+        .thenRun(() -> {
+          for (int i = 0; i < events.size(); i++) {
+            Report.say("confirmed", id, first + i, nameOf(events.get(i)), System.nanoTime());
+          }
+          context.scheduleOnce(PAUSE, context.getSelf(), new Write(remaining - 1));
+        });
   }
 
   @Override

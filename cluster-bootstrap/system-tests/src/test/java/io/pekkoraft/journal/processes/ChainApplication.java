@@ -84,13 +84,11 @@ final class ChainApplication {
   }
 
   private Behavior<Void> oneEntityAfterAnother() {
-    return Behaviors.setup(
-        context -> {
-          String id = Chain.IDS.get(random.nextInt(Chain.IDS.size()));
-          context.watch(
-              context.spawnAnonymous(Chain.create(id, auditing ? 0 : random.nextInt(40))));
-          return Behaviors.receive(Void.class).onSignal(Terminated.class, this::onStopped).build();
-        });
+    return Behaviors.setup(context -> {
+      String id = Chain.IDS.get(random.nextInt(Chain.IDS.size()));
+      context.watch(context.spawnAnonymous(Chain.create(id, auditing ? 0 : random.nextInt(40))));
+      return Behaviors.receive(Void.class).onSignal(Terminated.class, this::onStopped).build();
+    });
   }
 
   private Behavior<Void> onStopped(Terminated entity) {
@@ -106,11 +104,10 @@ final class ChainApplication {
         .take(EVENTS_PER_QUERY)
         .runFold(offset, (previous, next) -> report(query, next), system)
         .thenAccept(last -> follow(query, last))
-        .exceptionally(
-            failure -> {
-              Report.say("failed", failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          Report.say("failed", failure);
+          return null;
+        });
   }
 
   /** Both kinds of query deliver the same events with the same offsets. */
@@ -119,9 +116,8 @@ final class ChainApplication {
     return random.nextBoolean()
         ? journal
             .eventsByTag(Chain.TAG, offset)
-            .map(
-                e ->
-                    new Delivery(e.offset(), e.persistenceId(), e.sequenceNr(), (String) e.event()))
+            .map(e ->
+                new Delivery(e.offset(), e.persistenceId(), e.sequenceNr(), (String) e.event()))
         : journal
             .<String>eventsBySlices(Chain.TYPE, 0, 1023, offset)
             .map(e -> new Delivery(e.offset(), e.persistenceId(), e.sequenceNr(), e.event()));
@@ -145,10 +141,8 @@ final class ChainApplication {
               members.stream().map(member -> member.status().toCompletableFuture()).toList();
           var unused =
               CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                  .thenRun(
-                      () ->
-                          reportStatus(
-                              members, asked.stream().map(CompletableFuture::join).toList()));
+                  .thenRun(() ->
+                      reportStatus(members, asked.stream().map(CompletableFuture::join).toList()));
         };
     system
         .scheduler()

@@ -87,9 +87,8 @@ final class HistoryChecker {
 
   private boolean isAtEnd(Map<Position, Long> positions, String reader) {
     return histories.keySet().stream()
-        .allMatch(
-            id ->
-                history(id).lastKey().equals(positions.getOrDefault(new Position(reader, id), 0L)));
+        .allMatch(id ->
+            history(id).lastKey().equals(positions.getOrDefault(new Position(reader, id), 0L)));
   }
 
   private NavigableMap<Long, Seen> history(String id) {

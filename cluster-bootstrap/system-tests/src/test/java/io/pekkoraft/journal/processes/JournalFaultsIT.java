@@ -217,12 +217,11 @@ class JournalFaultsIT {
     boolean inTime =
         board.await(
             () -> !checker.violations().isEmpty() || each.stream().allMatch(condition), PATIENCE);
-    board.change(
-        () -> {
-          String context =
-              "each node %s (seed %d, files in %s): %s".formatted(what, SEED, directory, nodes);
-          assertThat(checker.violations()).as(context).isEmpty();
-          assertThat(inTime).as(context).isTrue();
-        });
+    board.change(() -> {
+      String context =
+          "each node %s (seed %d, files in %s): %s".formatted(what, SEED, directory, nodes);
+      assertThat(checker.violations()).as(context).isEmpty();
+      assertThat(inTime).as(context).isTrue();
+    });
   }
 }

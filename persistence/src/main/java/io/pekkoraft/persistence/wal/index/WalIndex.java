@@ -49,12 +49,11 @@ public final class WalIndex {
 
   public synchronized List<Long> liveSegments() {
     List<Long> live = new ArrayList<>();
-    segments.forEach(
-        (segment, usage) -> {
-          if (!usage.dropped) {
-            live.add(segment);
-          }
-        });
+    segments.forEach((segment, usage) -> {
+      if (!usage.dropped) {
+        live.add(segment);
+      }
+    });
     return live;
   }
 
@@ -247,15 +246,14 @@ public final class WalIndex {
   /** Returns the live events of a segment that is about to be copied. */
   public synchronized List<LiveEvent> liveEvents(long segment) {
     List<LiveEvent> live = new ArrayList<>();
-    ids.forEach(
-        (id, events) -> {
-          for (int i = 0; i < events.size(); i++) {
-            RecordLocation location = events.at(i);
-            if (location.segment() == segment) {
-              live.add(new LiveEvent(id, location));
-            }
-          }
-        });
+    ids.forEach((id, events) -> {
+      for (int i = 0; i < events.size(); i++) {
+        RecordLocation location = events.at(i);
+        if (location.segment() == segment) {
+          live.add(new LiveEvent(id, location));
+        }
+      }
+    });
     return live;
   }
 

@@ -122,11 +122,10 @@ public final class OfflineLog implements AutoCloseable {
   private void await(Consumer<WalCallback> operation) throws IOException {
     boolean[] done = {false};
     @Nullable Throwable[] failure = {null};
-    operation.accept(
-        failed -> {
-          failure[0] = failed;
-          done[0] = true;
-        });
+    operation.accept(failed -> {
+      failure[0] = failed;
+      done[0] = true;
+    });
     while (!tasks.isEmpty()) {
       tasks.remove().run();
     }

@@ -125,13 +125,12 @@ public final class WalSalvage {
     }
     Set<Long> missing = new TreeSet<>(fold.expectedSegments());
     missing.removeAll(scanned.keySet());
-    missing.forEach(
-        segment -> {
-          WalDamagedException lost =
-              new WalDamagedException(
-                  SegmentFormat.fileName(segment), 0, "the segment is missing but was in use");
-          damage.add(lost);
-        });
+    missing.forEach(segment -> {
+      WalDamagedException lost =
+          new WalDamagedException(
+              SegmentFormat.fileName(segment), 0, "the segment is missing but was in use");
+      damage.add(lost);
+    });
     findLost(hasGap || !missing.isEmpty());
     boolean fresh = damaged.contains(tail) || last.sealed() || last.full();
     cleanUp(files, tail, last);
@@ -291,13 +290,12 @@ public final class WalSalvage {
    */
   private void findLost(boolean isAnythingMissing) {
     WalIndex index = fold.index();
-    index.forEachEvent(
-        (id, events) -> {
-          boolean hasHole = events.size() < events.highest() - events.deletedTo();
-          if ((isAnythingMissing && hasHole) || (hasGapAtEnd && !confirmedAfterGap.contains(id))) {
-            index.lose(id);
-          }
-        });
+    index.forEachEvent((id, events) -> {
+      boolean hasHole = events.size() < events.highest() - events.deletedTo();
+      if ((isAnythingMissing && hasHole) || (hasGapAtEnd && !confirmedAfterGap.contains(id))) {
+        index.lose(id);
+      }
+    });
     if (hasGapAtEnd) {
       index.lose("");
     }

@@ -87,16 +87,15 @@ final class NextSegment {
     askedBytes = dueBytes;
     int wanted = wanted(length);
     long segment = log.segment() + 1;
-    writer.background(
-        () -> {
-          try {
-            SegmentSupply supply = writer.housekeeping().supply();
-            boolean isWhole = supply.make(log.store(), segment, wanted, dueBytes);
-            writer.tell(isWhole ? () -> prepared(wanted) : () -> preparing = false);
-          } catch (IOException | RuntimeException failed) {
-            writer.tell(() -> notPrepared(failed));
-          }
-        });
+    writer.background(() -> {
+      try {
+        SegmentSupply supply = writer.housekeeping().supply();
+        boolean isWhole = supply.make(log.store(), segment, wanted, dueBytes);
+        writer.tell(isWhole ? () -> prepared(wanted) : () -> preparing = false);
+      } catch (IOException | RuntimeException failed) {
+        writer.tell(() -> notPrepared(failed));
+      }
+    });
   }
 
   /**

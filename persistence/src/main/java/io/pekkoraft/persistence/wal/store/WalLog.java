@@ -206,10 +206,9 @@ final class WalLog implements AutoCloseable {
     for (long live : index.liveSegments()) {
       control.add(RecordFormat.LIVE_SEGMENT, RecordFormat.NO_BYTES, live, 0);
     }
-    index.forEachId(
-        (id, highest, deletedTo) ->
-            control.add(
-                RecordFormat.CATALOGUE, id.getBytes(StandardCharsets.UTF_8), highest, deletedTo));
+    index.forEachId((id, highest, deletedTo) ->
+        control.add(
+            RecordFormat.CATALOGUE, id.getBytes(StandardCharsets.UTF_8), highest, deletedTo));
     index.lost().forEach(control::addLost);
   }
 

@@ -57,11 +57,10 @@ final class CrashPoints {
       verifyOpened(first, history, image.crashPoint());
       if (++shown % NESTED_EVERY == 0) {
         CrashImages whileOpening = CrashImages.of(first).randomSubsets(2);
-        whileOpening.forEach(
-            again -> {
-              nested++;
-              verifyNested(again.files(), history, image.crashPoint());
-            });
+        whileOpening.forEach(again -> {
+          nested++;
+          verifyNested(again.files(), history, image.crashPoint());
+        });
       }
     } catch (IOException | RuntimeException | AssertionError failure) {
       throw new AssertionError(

@@ -62,12 +62,11 @@ public final class SampleLogs {
 
   /** Returns a log with a batch in a newer format. */
   public static Map<String, byte[]> newer() {
-    return changed(
-        (bytes, end) -> {
-          int at = SegmentFormat.HEADER_BYTES;
-          bytes[at + 4] = BatchHeader.VERSION + 1;
-          ByteFields.putInt(bytes, at + 72, ByteFields.crc32c(bytes, at, 72));
-        });
+    return changed((bytes, end) -> {
+      int at = SegmentFormat.HEADER_BYTES;
+      bytes[at + 4] = BatchHeader.VERSION + 1;
+      ByteFields.putInt(bytes, at + 72, ByteFields.crc32c(bytes, at, 72));
+    });
   }
 
   private interface Change {

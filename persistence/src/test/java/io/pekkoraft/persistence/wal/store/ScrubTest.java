@@ -67,17 +67,16 @@ class ScrubTest {
     scrubbed(3);
     CrashImages.of(storage)
         .randomSubsets(2)
-        .forEach(
-            image -> {
-              try {
-                SteppedStore again = SteppedStore.open(TracedStorage.of(image.files()).provider());
-                assertThat(again.store().lost()).isEmpty();
-                if (again.store().highest("busy") > 0) {
-                  assertThat(again.replay("quiet")).containsExactly("1 kept");
-                }
-              } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-              }
-            });
+        .forEach(image -> {
+          try {
+            SteppedStore again = SteppedStore.open(TracedStorage.of(image.files()).provider());
+            assertThat(again.store().lost()).isEmpty();
+            if (again.store().highest("busy") > 0) {
+              assertThat(again.replay("quiet")).containsExactly("1 kept");
+            }
+          } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+          }
+        });
   }
 }

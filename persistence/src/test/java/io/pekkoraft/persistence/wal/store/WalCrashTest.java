@@ -54,13 +54,12 @@ class WalCrashTest {
 
   private LogFixture watched(MemoryStorage storage, Random random) {
     LogFixture log = new LogFixture(storage);
-    storage.beforeFlush(
-        () -> {
-          if (random.nextInt(4) == 0) {
-            images++;
-            verify(storage.tornBy(random));
-          }
-        });
+    storage.beforeFlush(() -> {
+      if (random.nextInt(4) == 0) {
+        images++;
+        verify(storage.tornBy(random));
+      }
+    });
     return log;
   }
 

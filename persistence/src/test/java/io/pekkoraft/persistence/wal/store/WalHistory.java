@@ -196,15 +196,14 @@ final class WalHistory {
   private static void describe(
       String id, long highest, Collection<String> events, StringBuilder text) {
     text.append(id).append(" up to ").append(highest).append('\n');
-    events.forEach(
-        event ->
-            text.append("  ")
-                .append(event, 0, Math.min(event.length(), 24))
-                .append(" of ")
-                .append(event.length())
-                .append(" hash ")
-                .append(event.hashCode())
-                .append('\n'));
+    events.forEach(event ->
+        text.append("  ")
+            .append(event, 0, Math.min(event.length(), 24))
+            .append(" of ")
+            .append(event.length())
+            .append(" hash ")
+            .append(event.hashCode())
+            .append('\n'));
   }
 
   /** All ids that were written or deleted. */

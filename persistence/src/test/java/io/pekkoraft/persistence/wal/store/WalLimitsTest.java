@@ -45,11 +45,10 @@ class WalLimitsTest {
       int number = i;
       LogFixture.Result result = new LogFixture.Result();
       results.add(result);
-      log.store.whenRoom(
-          () -> {
-            serialized.add(number);
-            log.store.write(List.of(LogFixture.event("id-" + number, 1, TEXT)), result);
-          });
+      log.store.whenRoom(() -> {
+        serialized.add(number);
+        log.store.write(List.of(LogFixture.event("id-" + number, 1, TEXT)), result);
+      });
     }
     assertThat(serialized).hasSizeBetween(9, 11);
     log.run();

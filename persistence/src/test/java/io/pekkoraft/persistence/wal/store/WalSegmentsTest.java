@@ -189,13 +189,12 @@ class WalSegmentsTest {
                 Path.of("/memory"), "", size, 1 << 20, Duration.ofMillis(100), 0.25, 4));
     String unfinished = SegmentFormat.fileName(2) + SegmentFormat.TEMPORARY_SUFFIX;
     List<String> begun = new ArrayList<>();
-    storage.beforeFlush(
-        () -> {
-          if (storage.list().contains(unfinished)) {
-            begun.add(unfinished);
-            storage.limitSpace(0);
-          }
-        });
+    storage.beforeFlush(() -> {
+      if (storage.list().contains(unfinished)) {
+        begun.add(unfinished);
+        storage.limitSpace(0);
+      }
+    });
     int i = 0;
     while (log.write("a", ++i, "x".repeat(500_000)).succeeded()) {
       assertThat(i).isLessThan(10);

@@ -59,13 +59,12 @@ class WalStorageFaultTest {
     AtomicInteger seen = new AtomicInteger();
     TracedStorage storage =
         TracedStorage.empty()
-            .with(
-                (call, number) -> {
-                  if (kinds.contains(call)) {
-                    seen.incrementAndGet();
-                  }
-                  return Fate.DONE;
-                });
+            .with((call, number) -> {
+              if (kinds.contains(call)) {
+                seen.incrementAndGet();
+              }
+              return Fate.DONE;
+            });
     WalWorkload.run(storage, seed, STEPS);
     return seen.get();
   }

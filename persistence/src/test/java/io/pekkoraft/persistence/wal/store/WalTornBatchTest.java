@@ -153,12 +153,11 @@ class WalTornBatchTest {
   void recovery_makes_an_unflushed_seal_durable() throws IOException {
     MemoryStorage storage = new MemoryStorage();
     LogFixture killed = new LogFixture(storage);
-    storage.beforeFlush(
-        () -> {
-          if (endsWithASeal(segment(storage.content()))) {
-            throw new IllegalStateException("killed");
-          }
-        });
+    storage.beforeFlush(() -> {
+      if (endsWithASeal(segment(storage.content()))) {
+        throw new IllegalStateException("killed");
+      }
+    });
     List<String> confirmed = new ArrayList<>();
     int number = 1;
     while (killed.write("a", number, "one of many".repeat(90)).succeeded()) {

@@ -32,10 +32,8 @@ public final class ClientHistory {
   public ClientHistory(VirtualWorld world) {
     this.world = world;
     this.clients =
-        new ClientSafety<>(
-            (command, invariant, what) ->
-                world.violation(
-                    invariant, "a command of " + command.capacity() + " bytes " + what));
+        new ClientSafety<>((command, invariant, what) ->
+            world.violation(invariant, "a command of " + command.capacity() + " bytes " + what));
     this.commits = new CommitSafety<>(new MachineViolations(world));
     this.states = new StateSafety<>(new MachineViolations(world));
   }

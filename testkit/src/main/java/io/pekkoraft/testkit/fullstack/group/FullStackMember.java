@@ -217,9 +217,8 @@ public final class FullStackMember {
     MachineBoot stopping = boot;
     group()
         .stop(timeout)
-        .whenComplete(
-            (done, late) ->
-                machine.world().schedule(0, () -> hasStopped(stopping, late != null, then)));
+        .whenComplete((done, late) ->
+            machine.world().schedule(0, () -> hasStopped(stopping, late != null, then)));
   }
 
   private void hasStopped(@Nullable MachineBoot of, boolean late, Runnable then) {

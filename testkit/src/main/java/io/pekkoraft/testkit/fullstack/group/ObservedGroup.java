@@ -52,18 +52,16 @@ final class ObservedGroup implements RaftGroup {
 
   private <T> CompletableFuture<T> ask(Supplier<CompletionStage<T>> question) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    machine.run(
-        () ->
-            question
-                .get()
-                .whenComplete(
-                    (value, failure) -> {
-                      if (failure == null) {
-                        answer.complete(value);
-                      } else {
-                        answer.completeExceptionally(failure);
-                      }
-                    }));
+    machine.run(() ->
+        question
+            .get()
+            .whenComplete((value, failure) -> {
+              if (failure == null) {
+                answer.complete(value);
+              } else {
+                answer.completeExceptionally(failure);
+              }
+            }));
     return answer;
   }
 
@@ -73,15 +71,14 @@ final class ObservedGroup implements RaftGroup {
     WorldListener listener = machine.world().listener();
     Recording.Operation operation = listener.asked(machine, command.length);
     return ask(proposal)
-        .thenApply(
-            outcome -> {
-              listener.answered(machine, operation, outcome);
-              history.answered(command, outcome);
-              if (outcome instanceof Outcome.Committed committed) {
-                checks.acknowledged(machine, committed.index());
-              }
-              return outcome;
-            });
+        .thenApply(outcome -> {
+          listener.answered(machine, operation, outcome);
+          history.answered(command, outcome);
+          if (outcome instanceof Outcome.Committed committed) {
+            checks.acknowledged(machine, committed.index());
+          }
+          return outcome;
+        });
   }
 
   @Override

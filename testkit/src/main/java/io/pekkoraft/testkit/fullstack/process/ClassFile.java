@@ -72,11 +72,10 @@ final class ClassFile {
 
   /** Replaces a class name, or the beginning of one, wherever it occurs. */
   ClassFile rename(String from, String to) {
-    pool.replaceAll(
-        constant ->
-            constant.isEmpty() || constant.charAt(0) != TEXT
-                ? constant
-                : text(constant.substring(3).replace(internal(from), internal(to))));
+    pool.replaceAll(constant ->
+        constant.isEmpty() || constant.charAt(0) != TEXT
+            ? constant
+            : text(constant.substring(3).replace(internal(from), internal(to))));
     return this;
   }
 

@@ -153,11 +153,10 @@ public final class MachineBoot {
    */
   public <T> T call(Supplier<T> code) {
     List<T> result = new ArrayList<>(1);
-    time.pumping(
-        () -> {
-          run(() -> result.add(code.get()));
-          return true;
-        });
+    time.pumping(() -> {
+      run(() -> result.add(code.get()));
+      return true;
+    });
     return result.get(0);
   }
 
@@ -242,11 +241,10 @@ public final class MachineBoot {
     public void block(BooleanSupplier done, long ownNanos) {
       boolean endless = ownNanos > LONGEST_NANOS;
       if (CURRENT.get() == null) {
-        time.pumping(
-            () -> {
-              time.runAllReady();
-              return true;
-            });
+        time.pumping(() -> {
+          time.runAllReady();
+          return true;
+        });
         if (endless && !done.getAsBoolean()) {
           throw new AssertionError(
               "join() or get() would block for ever, because the simulation runs on the thread of"

@@ -66,16 +66,15 @@ public final class ParcelSerializer {
   }
 
   public Parcel wrap(ActorPath recipient, Object message, @Nullable ActorRef sender) {
-    return withAddress(
-        () -> {
-          Serializer serializer = serialization().findSerializerFor(message);
-          return new Parcel(
-              recipient.toSerializationFormat(),
-              sender == null ? null : Serialization.serializedActorPath(sender),
-              serializer.identifier(),
-              Serializers.manifestFor(serializer, message),
-              serialization().serialize(message).get());
-        });
+    return withAddress(() -> {
+      Serializer serializer = serialization().findSerializerFor(message);
+      return new Parcel(
+          recipient.toSerializationFormat(),
+          sender == null ? null : Serialization.serializedActorPath(sender),
+          serializer.identifier(),
+          Serializers.manifestFor(serializer, message),
+          serialization().serialize(message).get());
+    });
   }
 
   /**
@@ -98,11 +97,10 @@ public final class ParcelSerializer {
   }
 
   public Object read(Parcel parcel) {
-    return withAddress(
-        () ->
-            serialization()
-                .deserialize(parcel.bytes(), parcel.serializerId(), parcel.manifest())
-                .get());
+    return withAddress(() ->
+        serialization()
+            .deserialize(parcel.bytes(), parcel.serializerId(), parcel.manifest())
+            .get());
   }
 
   /**

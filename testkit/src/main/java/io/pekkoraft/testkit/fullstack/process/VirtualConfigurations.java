@@ -81,19 +81,17 @@ public final class VirtualConfigurations {
     Map<String, Object> forced = new HashMap<>();
     config
         .entrySet()
-        .forEach(
-            entry -> {
-              String key = entry.getKey();
-              boolean dispatcher =
-                  key.endsWith(".executor")
-                      && entry.getValue().valueType() == ConfigValueType.STRING;
-              if (dispatcher) {
-                forced.put(key, PumpedExecutors.class.getName());
-                forced.put(
-                    key.substring(0, key.length() - "executor".length()) + "type",
-                    WatchedDispatchers.class.getName());
-              }
-            });
+        .forEach(entry -> {
+          String key = entry.getKey();
+          boolean dispatcher =
+              key.endsWith(".executor") && entry.getValue().valueType() == ConfigValueType.STRING;
+          if (dispatcher) {
+            forced.put(key, PumpedExecutors.class.getName());
+            forced.put(
+                key.substring(0, key.length() - "executor".length()) + "type",
+                WatchedDispatchers.class.getName());
+          }
+        });
     forced.put(PumpedExecutors.LOG_DISPATCHER + ".executor", PumpedExecutors.class.getName());
     forced.put("pekko.loggers-dispatcher", PumpedExecutors.LOG_DISPATCHER);
     forced.put("pekko.actor.provider", SimulatedRefProvider.class.getName());

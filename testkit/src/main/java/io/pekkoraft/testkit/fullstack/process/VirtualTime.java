@@ -27,11 +27,10 @@ public final class VirtualTime {
   private final List<Runnable> ready = new ArrayList<>();
   private final Queue<Runnable> logging = new ConcurrentLinkedQueue<>();
   private final PriorityQueue<Due> due =
-      new PriorityQueue<>(
-          (one, other) ->
-              one.nanos != other.nanos
-                  ? Long.compare(one.nanos, other.nanos)
-                  : Long.compare(one.sequence, other.sequence));
+      new PriorityQueue<>((one, other) ->
+          one.nanos != other.nanos
+              ? Long.compare(one.nanos, other.nanos)
+              : Long.compare(one.sequence, other.sequence));
   private BooleanSupplier stopped = () -> false;
   private boolean anyOrder = true;
   private long overtaken;
@@ -218,11 +217,10 @@ public final class VirtualTime {
 
   public void elapse(long nanos) {
     long end = nowNanos + nanos;
-    pumping(
-        () -> {
-          runTo(end);
-          return end;
-        });
+    pumping(() -> {
+      runTo(end);
+      return end;
+    });
     goTo(end);
   }
 

@@ -43,14 +43,13 @@ class TicketsHistoryTest {
     for (int i = 0; i < 4; i++) {
       String name = "client " + i;
       Thread client =
-          new Thread(
-              () -> {
-                for (int n = 0; n < 100; n++) {
-                  Ask ask = n % 3 == 0 ? Ask.HOW_MANY : Ask.NEXT;
-                  History.Call<Ask, Long> call = history.invoke(name, ask); // before sending
-                  call.returned((ask == Ask.NEXT ? next : howMany).getAsLong());
-                }
-              });
+          new Thread(() -> {
+            for (int n = 0; n < 100; n++) {
+              Ask ask = n % 3 == 0 ? Ask.HOW_MANY : Ask.NEXT;
+              History.Call<Ask, Long> call = history.invoke(name, ask); // before sending
+              call.returned((ask == Ask.NEXT ? next : howMany).getAsLong());
+            }
+          });
       clients.add(client);
       client.start();
     }

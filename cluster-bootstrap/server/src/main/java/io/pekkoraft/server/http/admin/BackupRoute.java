@@ -59,11 +59,10 @@ public final class BackupRoute {
     }
     return group
         .status()
-        .thenCompose(
-            status ->
-                status.leader() == null
-                    ? now(Problem.unavailable("NoSnapshot", NO_LEADER + status.reason()))
-                    : group.backup(TIMEOUT).handle(BackupRoute::backup));
+        .thenCompose(status ->
+            status.leader() == null
+                ? now(Problem.unavailable("NoSnapshot", NO_LEADER + status.reason()))
+                : group.backup(TIMEOUT).handle(BackupRoute::backup));
   }
 
   private static HttpResponse snapshot(@Nullable Long index, @Nullable Throwable failure) {

@@ -49,11 +49,10 @@ public final class SkipRoute {
     }
     return group
         .skip(index, hash, timeout)
-        .thenApply(
-            outcome ->
-                outcome instanceof Outcome.Committed committed
-                    ? skipped(index, committed.index())
-                    : Problem.of(outcome));
+        .thenApply(outcome ->
+            outcome instanceof Outcome.Committed committed
+                ? skipped(index, committed.index())
+                : Problem.of(outcome));
   }
 
   /**

@@ -52,15 +52,13 @@ public final class KeyReads {
     if (group == null) {
       return now(notStarted(node));
     }
-    return waiting.await(
-        () ->
-            RequestMemory.of(request)
-                .read(group, question, consistency, timeout)
-                .thenApply(
-                    outcome ->
-                        outcome instanceof ReadOutcome.Answered answered
-                            ? value(answered)
-                            : refused(((ReadOutcome.Refused) outcome).why(), consistency)));
+    return waiting.await(() ->
+        RequestMemory.of(request)
+            .read(group, question, consistency, timeout)
+            .thenApply(outcome ->
+                outcome instanceof ReadOutcome.Answered answered
+                    ? value(answered)
+                    : refused(((ReadOutcome.Refused) outcome).why(), consistency)));
   }
 
   /**

@@ -178,12 +178,10 @@ public final class KeyWrites {
           HttpResponse refusal = noRoom(writes, once);
           return refusal != null ? now(refusal) : proposal.apply(left);
         };
-    return waiting.await(
-        () ->
-            WriteAdmission.onlyFrees(writes)
-                ? admission.apply(remaining)
-                : catchUp.whenRecent(
-                    group, bytes, writes.size(), remaining, admission, Problem::of));
+    return waiting.await(() ->
+        WriteAdmission.onlyFrees(writes)
+            ? admission.apply(remaining)
+            : catchUp.whenRecent(group, bytes, writes.size(), remaining, admission, Problem::of));
   }
 
   /**
@@ -231,11 +229,10 @@ public final class KeyWrites {
         remaining,
         left ->
             once.propose(group, 0, bytes, left)
-                .thenApply(
-                    outcome ->
-                        outcome instanceof Outcome.Committed committed
-                            ? done(committed)
-                            : Problem.of(outcome)));
+                .thenApply(outcome ->
+                    outcome instanceof Outcome.Committed committed
+                        ? done(committed)
+                        : Problem.of(outcome)));
   }
 
   private static HttpResponse done(Outcome.Committed committed) {

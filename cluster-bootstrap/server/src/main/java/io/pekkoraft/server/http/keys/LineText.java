@@ -14,14 +14,13 @@ final class LineText {
   static String of(String text) {
     StringBuilder line = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(
-            c -> {
-              if (isEncoded(c)) {
-                line.append(URLEncoder.encode(Character.toString(c), UTF_8));
-              } else {
-                line.appendCodePoint(c);
-              }
-            });
+        .forEach(c -> {
+          if (isEncoded(c)) {
+            line.append(URLEncoder.encode(Character.toString(c), UTF_8));
+          } else {
+            line.appendCodePoint(c);
+          }
+        });
     return line.toString();
   }
 

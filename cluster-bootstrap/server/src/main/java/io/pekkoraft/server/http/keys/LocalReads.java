@@ -71,12 +71,11 @@ public final class LocalReads {
     Stream<Supplier<String>> lines =
         Stream.generate(new Cursor(node.store(), view.generation(), prefix)::next)
             .takeWhile(entry -> entry != null && entry.getKey().startsWith(prefix))
-            .flatMap(
-                entry ->
-                    AnswerChunks.between(
-                        LineText.of(entry.getKey()) + '\t',
-                        AnswerChunks.base64(entry.getValue()),
-                        "\n"));
+            .flatMap(entry ->
+                AnswerChunks.between(
+                    LineText.of(entry.getKey()) + '\t',
+                    AnswerChunks.base64(entry.getValue()),
+                    "\n"));
     return HttpResponse.create()
         .withEntity(
             HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, Source.from(AnswerChunks.of(lines))))

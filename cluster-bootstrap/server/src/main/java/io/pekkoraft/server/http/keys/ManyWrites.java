@@ -98,18 +98,16 @@ final class ManyWrites {
         IdempotencyKey.digest(commands.stream().map(part -> command(part.writes()).toBytes()));
     return propose
         .apply(DIGEST_PART, new KeyValueCommand.Get(digest))
-        .thenCompose(
-            outcome ->
-                outcome instanceof Outcome.Committed
-                    ? write.apply(commands.get(0))
-                    : CompletableFuture.completedFuture(new BatchResult(List.of(), outcome)))
-        .thenCompose(
-            first ->
-                first.outcome() instanceof Outcome.Committed
-                    ? new ManyWrites()
-                        .add(first)
-                        .run(commands.subList(1, commands.size()), write, materializer)
-                    : Answers.now(Problem.of(first.outcome())));
+        .thenCompose(outcome ->
+            outcome instanceof Outcome.Committed
+                ? write.apply(commands.get(0))
+                : CompletableFuture.completedFuture(new BatchResult(List.of(), outcome)))
+        .thenCompose(first ->
+            first.outcome() instanceof Outcome.Committed
+                ? new ManyWrites()
+                    .add(first)
+                    .run(commands.subList(1, commands.size()), write, materializer)
+                : Answers.now(Problem.of(first.outcome())));
   }
 
   private CompletionStage<HttpResponse> run(

@@ -92,11 +92,10 @@ final class PrefixDeletes {
     var unused =
         once.propose(group, part, command, left)
             .thenAccept(outcome -> ended(part, deleted, outcome))
-            .exceptionally(
-                failure -> {
-                  response.completeExceptionally(failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              response.completeExceptionally(failure);
+              return null;
+            });
   }
 
   private void ended(int part, long before, Outcome outcome) {

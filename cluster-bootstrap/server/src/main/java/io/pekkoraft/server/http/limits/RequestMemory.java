@@ -158,32 +158,30 @@ public final class RequestMemory {
     long startNanos = System.nanoTime();
     return client
         .read(query.toBytes(), consistency, timeout)
-        .thenCompose(
-            outcome -> {
-              if (!(outcome instanceof ReadOutcome.Answered answered)) {
-                return CompletableFuture.completedFuture(outcome);
-              }
-              OptionalInt bytes = BoundedQuery.reportedBytes(answered.answer());
-              if (bytes.isEmpty()) {
-                return CompletableFuture.completedFuture(outcome);
-              }
-              Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
-              if (left.isNegative() || left.isZero()) {
-                return refused(new Outcome.TimedOut(timeout));
-              }
-              int allowed =
-                  bytes.getAsInt() + bytes.getAsInt() / 8; // the answer may grow meanwhile
-              if (!lease.resize((long) ANSWER_COPIES * allowed)) {
-                return refused(refuse(Resource.BUFFERS));
-              }
-              // notBefore() is enough for the second read: it sees a state at least as new as
-              // the first read did, so the requested consistency still holds.
-              return read(
-                  client,
-                  new BoundedQuery(query.query(), allowed),
-                  ReadConsistency.notBefore(answered.index()),
-                  left);
-            });
+        .thenCompose(outcome -> {
+          if (!(outcome instanceof ReadOutcome.Answered answered)) {
+            return CompletableFuture.completedFuture(outcome);
+          }
+          OptionalInt bytes = BoundedQuery.reportedBytes(answered.answer());
+          if (bytes.isEmpty()) {
+            return CompletableFuture.completedFuture(outcome);
+          }
+          Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+          if (left.isNegative() || left.isZero()) {
+            return refused(new Outcome.TimedOut(timeout));
+          }
+          int allowed = bytes.getAsInt() + bytes.getAsInt() / 8; // the answer may grow meanwhile
+          if (!lease.resize((long) ANSWER_COPIES * allowed)) {
+            return refused(refuse(Resource.BUFFERS));
+          }
+          // notBefore() is enough for the second read: it sees a state at least as new as
+          // the first read did, so the requested consistency still holds.
+          return read(
+              client,
+              new BoundedQuery(query.query(), allowed),
+              ReadConsistency.notBefore(answered.index()),
+              left);
+        });
   }
 
   private static CompletionStage<ReadOutcome> refused(Outcome why) {
@@ -226,13 +224,11 @@ public final class RequestMemory {
   private Source<ByteString, ?> watched(Source<ByteString, ?> pieces) {
     lease.dropWhenSlow(dropConnection);
     return pieces
-        .map(
-            piece -> {
-              lease.transferred(piece.size());
-              return piece;
-            })
-        .watchTermination(
-            (nothing, end) ->
-                end.whenCompleteAsync((done, failure) -> lease.close(), Runnable::run));
+        .map(piece -> {
+          lease.transferred(piece.size());
+          return piece;
+        })
+        .watchTermination((nothing, end) ->
+            end.whenCompleteAsync((done, failure) -> lease.close(), Runnable::run));
   }
 }

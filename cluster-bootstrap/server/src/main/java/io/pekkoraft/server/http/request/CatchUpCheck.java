@@ -62,16 +62,15 @@ public final class CatchUpCheck {
     long startNanos = System.nanoTime();
     return group
         .read(SMALL_QUERY, ReadConsistency.linearizable(), timeout)
-        .thenCompose(
-            outcome -> {
-              if (outcome instanceof ReadOutcome.Refused refusal) {
-                return CompletableFuture.completedFuture(refused.apply(refusal.why()));
-              }
-              checked.accumulateAndGet(total, Math::max);
-              Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
-              return left.isNegative() || left.isZero()
-                  ? CompletableFuture.completedFuture(refused.apply(new Outcome.TimedOut(timeout)))
-                  : write.apply(left);
-            });
+        .thenCompose(outcome -> {
+          if (outcome instanceof ReadOutcome.Refused refusal) {
+            return CompletableFuture.completedFuture(refused.apply(refusal.why()));
+          }
+          checked.accumulateAndGet(total, Math::max);
+          Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+          return left.isNegative() || left.isZero()
+              ? CompletableFuture.completedFuture(refused.apply(new Outcome.TimedOut(timeout)))
+              : write.apply(left);
+        });
   }
 }

@@ -49,10 +49,8 @@ public final class EntityTags {
     }
     return group
         .status()
-        .thenApply(
-            status ->
-                new EntityTags(
-                    group, epoch, status.term() > 0 && status.term() < GroupIdentity.TERMS));
+        .thenApply(status ->
+            new EntityTags(group, epoch, status.term() > 0 && status.term() < GroupIdentity.TERMS));
   }
 
   /** Adds the header {@code ETag} to a response. */

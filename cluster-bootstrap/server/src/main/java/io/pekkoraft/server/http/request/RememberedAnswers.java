@@ -71,20 +71,16 @@ public final class RememberedAnswers {
     // The client gets the response even if the timeout expires while the response is being stored.
     CompletableFuture<HttpResponse> done = new CompletableFuture<>();
     return lookUp(group, key, digest)
-        .thenCompose(
-            known ->
-                known
-                    .map(Answers::now)
-                    .orElseGet(
-                        () ->
-                            request
-                                .get()
-                                .thenCompose(
-                                    answer -> {
-                                      done.complete(answer);
-                                      return store(
-                                          group, key, call.once().keptFor(), digest, answer);
-                                    })))
+        .thenCompose(known ->
+            known
+                .map(Answers::now)
+                .orElseGet(() ->
+                    request
+                        .get()
+                        .thenCompose(answer -> {
+                          done.complete(answer);
+                          return store(group, key, call.once().keptFor(), digest, answer);
+                        })))
         .thenApply(Optional::of)
         .toCompletableFuture()
         .completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS)
@@ -97,16 +93,15 @@ public final class RememberedAnswers {
     byte[] query = Layout.query(new Query(Query.Kind.ENTRY, key, "", 0));
     return group
         .status()
-        .thenCompose(
-            status ->
-                // Omit the lookup if the member has stopped applying commands. Such a member
-                // answers no reads, so the lookup would block the request that skips the failing
-                // command.
-                status.stopped() != null
-                    ? CompletableFuture.completedFuture(Optional.<HttpResponse>empty())
-                    : group
-                        .read(query, ReadConsistency.linearizable(), timeout)
-                        .thenApply(outcome -> found(outcome, digest)));
+        .thenCompose(status ->
+            // Omit the lookup if the member has stopped applying commands. Such a member
+            // answers no reads, so the lookup would block the request that skips the failing
+            // command.
+            status.stopped() != null
+                ? CompletableFuture.completedFuture(Optional.<HttpResponse>empty())
+                : group
+                    .read(query, ReadConsistency.linearizable(), timeout)
+                    .thenApply(outcome -> found(outcome, digest)));
   }
 
   private static Optional<HttpResponse> found(ReadOutcome outcome, String digest) {

@@ -38,15 +38,14 @@ public final class WaitingRequests {
     CompletableFuture<HttpResponse> first = new CompletableFuture<>();
     Object ticket = new Object();
     waiting.put(ticket, first);
-    answer.whenComplete(
-        (response, failure) -> {
-          waiting.remove(ticket);
-          if (failure == null) {
-            first.complete(response);
-          } else {
-            first.completeExceptionally(failure);
-          }
-        });
+    answer.whenComplete((response, failure) -> {
+      waiting.remove(ticket);
+      if (failure == null) {
+        first.complete(response);
+      } else {
+        first.completeExceptionally(failure);
+      }
+    });
     if (ended) {
       first.complete(Problem.of(UNKNOWN));
     }
@@ -61,11 +60,10 @@ public final class WaitingRequests {
     return CompletableFuture.allOf(waiting.values().toArray(CompletableFuture[]::new))
         .exceptionally(failed -> null)
         .completeOnTimeout(null, grace.toMillis(), TimeUnit.MILLISECONDS)
-        .thenRun(
-            () -> {
-              ended = true;
-              waiting.values().forEach(request -> request.complete(Problem.of(UNKNOWN)));
-            })
+        .thenRun(() -> {
+          ended = true;
+          waiting.values().forEach(request -> request.complete(Problem.of(UNKNOWN)));
+        })
         .thenRunAsync(
             () -> {}, CompletableFuture.delayedExecutor(FLUSH_MILLIS, TimeUnit.MILLISECONDS));
   }

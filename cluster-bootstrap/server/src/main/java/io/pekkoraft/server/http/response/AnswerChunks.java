@@ -45,13 +45,12 @@ public final class AnswerChunks implements Iterator<ByteString> {
 
   public static Stream<Supplier<String>> base64(byte[] value) {
     return slices(value)
-        .mapToObj(
-            from ->
-                () ->
-                    Base64.getEncoder()
-                        .encodeToString(
-                            Arrays.copyOfRange(
-                                value, from, Math.min(value.length, from + SLICE_BYTES))));
+        .mapToObj(from ->
+            () ->
+                Base64.getEncoder()
+                    .encodeToString(
+                        Arrays.copyOfRange(
+                            value, from, Math.min(value.length, from + SLICE_BYTES))));
   }
 
   /**
@@ -61,14 +60,13 @@ public final class AnswerChunks implements Iterator<ByteString> {
    */
   public static Stream<Supplier<String>> escaped(byte[] value) {
     return slices(value)
-        .mapToObj(
-            from ->
-                () -> {
-                  int start = nextCharacter(value, from);
-                  int end = nextCharacter(value, from + SLICE_BYTES);
-                  String quoted = Json.render(new String(value, start, end - start, UTF_8));
-                  return quoted.substring(1, quoted.length() - 1);
-                });
+        .mapToObj(from ->
+            () -> {
+              int start = nextCharacter(value, from);
+              int end = nextCharacter(value, from + SLICE_BYTES);
+              String quoted = Json.render(new String(value, start, end - start, UTF_8));
+              return quoted.substring(1, quoted.length() - 1);
+            });
   }
 
   private static IntStream slices(byte[] value) {

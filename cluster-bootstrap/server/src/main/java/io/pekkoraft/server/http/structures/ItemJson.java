@@ -58,14 +58,13 @@ public final class ItemJson {
     Stream<Supplier<String>> parts =
         IntStream.rangeClosed(-1, items.size())
             .boxed()
-            .flatMap(
-                i -> {
-                  if (i < 0 || i == items.size()) {
-                    return AnswerChunks.text(i < 0 ? "{\"entries\":[" : "]," + rest.substring(1));
-                  }
-                  return AnswerChunks.between(
-                      i == 0 ? "" : ",", object(prefix, items.get(i), Map.of()), "");
-                });
+            .flatMap(i -> {
+              if (i < 0 || i == items.size()) {
+                return AnswerChunks.text(i < 0 ? "{\"entries\":[" : "]," + rest.substring(1));
+              }
+              return AnswerChunks.between(
+                  i == 0 ? "" : ",", object(prefix, items.get(i), Map.of()), "");
+            });
     return HttpEntities.create(ContentTypes.APPLICATION_JSON, Source.from(AnswerChunks.of(parts)));
   }
 

@@ -113,19 +113,17 @@ final class LockRoute {
     // and then releases the lock. The two steps are not atomic, but the check still keeps a release
     // that reaches this node late from ending a newer grant.
     Query state = new Query(Query.Kind.LOCK, name, asked.owner(), 0);
-    return waiting.await(
-        () ->
-            calls
-                .ask(asked, state, ReadConsistency.linearizable())
-                .thenCompose(
-                    result -> {
-                      if (!(result instanceof CallResult.Answered answered)) {
-                        return StructureCalls.now(((CallResult.Refused) result).why());
-                      }
-                      return answered.answer().numbers().get(0) == token
-                          ? release(asked, name, 0)
-                          : StructureCalls.now(notHeld(token));
-                    }));
+    return waiting.await(() ->
+        calls
+            .ask(asked, state, ReadConsistency.linearizable())
+            .thenCompose(result -> {
+              if (!(result instanceof CallResult.Answered answered)) {
+                return StructureCalls.now(((CallResult.Refused) result).why());
+              }
+              return answered.answer().numbers().get(0) == token
+                  ? release(asked, name, 0)
+                  : StructureCalls.now(notHeld(token));
+            }));
   }
 
   private static HttpResponse released() {
@@ -216,14 +214,13 @@ final class LockRoute {
       return asked
           .group()
           .propose(Layout.command(renew), left())
-          .thenApply(
-              outcome -> {
-                if (!(StructureCalls.resultOf(outcome) instanceof CallResult.Answered renewed)) {
-                  return Problem.of(STILL_QUEUED);
-                }
-                boolean isSame = renewed.answer().numbers().get(0).equals(answer.numbers().get(0));
-                return isSame ? verdict(answer) : Problem.of(ENDED);
-              });
+          .thenApply(outcome -> {
+            if (!(StructureCalls.resultOf(outcome) instanceof CallResult.Answered renewed)) {
+              return Problem.of(STILL_QUEUED);
+            }
+            boolean isSame = renewed.answer().numbers().get(0).equals(answer.numbers().get(0));
+            return isSame ? verdict(answer) : Problem.of(ENDED);
+          });
     }
 
     private CompletionStage<HttpResponse> onResult(CallResult result) {
@@ -254,16 +251,15 @@ final class LockRoute {
       Query state = new Query(Query.Kind.LOCK, acquire.name(), acquire.owner(), 0);
       calls
           .ask(asked, state, ReadConsistency.notBefore(notBefore))
-          .thenAccept(
-              result -> {
-                if (!(result instanceof CallResult.Answered answered)) {
-                  response.complete(Problem.of(STILL_QUEUED));
-                } else if (answered.answer().status() != Status.QUEUED) {
-                  decided(answered.answer()).thenAccept(response::complete);
-                } else {
-                  var unusedToo = change.thenRun(() -> checkQueue(answered.index()));
-                }
-              });
+          .thenAccept(result -> {
+            if (!(result instanceof CallResult.Answered answered)) {
+              response.complete(Problem.of(STILL_QUEUED));
+            } else if (answered.answer().status() != Status.QUEUED) {
+              decided(answered.answer()).thenAccept(response::complete);
+            } else {
+              var unusedToo = change.thenRun(() -> checkQueue(answered.index()));
+            }
+          });
     }
   }
 

@@ -35,15 +35,13 @@ final class MapRoute {
   CompletionStage<HttpResponse> key(StructureRequest asked, String key) {
     Preconditions headers = Preconditions.of(asked.request());
     return EntityTags.of(asked.group(), headers)
-        .thenCompose(
-            tags -> {
-              try {
-                return asked.is("GET") ? read(asked, key, tags) : write(asked, key, headers, tags);
-              } catch (IllegalArgumentException malformed) {
-                return StructureCalls.now(
-                    Problem.malformed(String.valueOf(malformed.getMessage())));
-              }
-            });
+        .thenCompose(tags -> {
+          try {
+            return asked.is("GET") ? read(asked, key, tags) : write(asked, key, headers, tags);
+          } catch (IllegalArgumentException malformed) {
+            return StructureCalls.now(Problem.malformed(String.valueOf(malformed.getMessage())));
+          }
+        });
   }
 
   private CompletionStage<HttpResponse> read(StructureRequest asked, String key, EntityTags tags) {

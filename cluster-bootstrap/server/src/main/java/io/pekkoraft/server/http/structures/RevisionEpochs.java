@@ -23,13 +23,12 @@ final class RevisionEpochs {
     long before = asked.group().epoch();
     return serve
         .get()
-        .thenApply(
-            response -> {
-              String epoch = Long.toHexString(before == 0 ? asked.group().epoch() : before);
-              return response.status().isSuccess()
-                  ? response.addHeader(RawHeader.create("Raft-Epoch", epoch))
-                  : response;
-            });
+        .thenApply(response -> {
+          String epoch = Long.toHexString(before == 0 ? asked.group().epoch() : before);
+          return response.status().isSuccess()
+              ? response.addHeader(RawHeader.create("Raft-Epoch", epoch))
+              : response;
+        });
   }
 
   /**
@@ -56,18 +55,16 @@ final class RevisionEpochs {
     return asked
         .group()
         .status()
-        .thenCompose(
-            status -> {
-              if (status.term() >= GroupIdentity.TERMS) {
-                return lacksEpoch(epoch);
-              }
-              try {
-                return status.term() == 0 ? notYet() : write.get();
-              } catch (IllegalArgumentException malformed) {
-                return StructureCalls.now(
-                    Problem.malformed(String.valueOf(malformed.getMessage())));
-              }
-            });
+        .thenCompose(status -> {
+          if (status.term() >= GroupIdentity.TERMS) {
+            return lacksEpoch(epoch);
+          }
+          try {
+            return status.term() == 0 ? notYet() : write.get();
+          } catch (IllegalArgumentException malformed) {
+            return StructureCalls.now(Problem.malformed(String.valueOf(malformed.getMessage())));
+          }
+        });
   }
 
   private static long named(StructureRequest asked) {

@@ -124,23 +124,22 @@ final class StructureCalls {
         .group()
         .propose(Layout.command(renew), within)
         .thenApply(StructureCalls::resultOf)
-        .thenCompose(
-            result -> {
-              if (!(result instanceof CallResult.Answered renewal)) {
-                return CompletableFuture.completedFuture(result);
-              }
-              Answer.Status status = renewal.answer().status();
-              Duration left = within.minusNanos(System.nanoTime() - startNanos);
-              if (status == Answer.Status.HELD && !(keyFits && asked.once().isGiven())) {
-                return CompletableFuture.completedFuture(result);
-              }
-              if (left.isNegative() || left.isZero()) {
-                return CompletableFuture.completedFuture(resultOf(new Outcome.TimedOut(within)));
-              }
-              return status == Answer.Status.FREE
-                  ? addOwner(asked, acquire, bytes, left)
-                  : propose(asked, acquire, bytes, left);
-            });
+        .thenCompose(result -> {
+          if (!(result instanceof CallResult.Answered renewal)) {
+            return CompletableFuture.completedFuture(result);
+          }
+          Answer.Status status = renewal.answer().status();
+          Duration left = within.minusNanos(System.nanoTime() - startNanos);
+          if (status == Answer.Status.HELD && !(keyFits && asked.once().isGiven())) {
+            return CompletableFuture.completedFuture(result);
+          }
+          if (left.isNegative() || left.isZero()) {
+            return CompletableFuture.completedFuture(resultOf(new Outcome.TimedOut(within)));
+          }
+          return status == Answer.Status.FREE
+              ? addOwner(asked, acquire, bytes, left)
+              : propose(asked, acquire, bytes, left);
+        });
   }
 
   private CompletionStage<CallResult> addOwner(

@@ -40,14 +40,13 @@ final class TokenFloor {
     Command acquire = new Command.Acquire(NAME, NAME, 1, 1, 0, nowMicros());
     return group
         .propose(Layout.command(acquire), timeout)
-        .thenApply(
-            outcome -> {
-              if (StructureCalls.resultOf(outcome)
-                  instanceof StructureCalls.CallResult.Refused refused) {
-                return Optional.of(refused.why());
-              }
-              raisedInEpoch = epoch;
-              return Optional.empty();
-            });
+        .thenApply(outcome -> {
+          if (StructureCalls.resultOf(outcome)
+              instanceof StructureCalls.CallResult.Refused refused) {
+            return Optional.of(refused.why());
+          }
+          raisedInEpoch = epoch;
+          return Optional.empty();
+        });
   }
 }

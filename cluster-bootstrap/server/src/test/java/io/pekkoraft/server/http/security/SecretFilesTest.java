@@ -90,12 +90,11 @@ class SecretFilesTest {
             "with a password",
             key.replace("PRIVATE", "EC PRIVATE"),
             "openssl pkcs8");
-    keys.forEach(
-        (text, fault) ->
-            assertThatThrownBy(() -> tls(certificate, text, certificate))
-                .hasMessageContainingAll("k.pem", fault)
-                .hasMessageNotContainingAny("c.pem", "a.pem", secret.substring(8, 24))
-                .hasNoCause());
+    keys.forEach((text, fault) ->
+        assertThatThrownBy(() -> tls(certificate, text, certificate))
+            .hasMessageContainingAll("k.pem", fault)
+            .hasMessageNotContainingAny("c.pem", "a.pem", secret.substring(8, 24))
+            .hasNoCause());
     assertThatThrownBy(() -> tls(key, key, certificate))
         .hasMessageContaining("c.pem has no certificate")
         .hasMessageNotContainingAny("k.pem", "a.pem");
