@@ -150,9 +150,6 @@ class ArchiveIT {
 
   @Test
   void a_restarted_server_uses_its_cds_archive_unless_the_archive_is_damaged() throws Exception {
-    // Copy to a path without spaces, because Java 17 cannot archive jars whose path contains a
-    // space.
-    run("cp", "-R", home().toString(), "plain");
     Path cache = Files.createDirectory(temp.resolve("own cache"));
     List<Integer> ports = FreePorts.take(2);
     String member =
@@ -162,7 +159,7 @@ class ArchiveIT {
         temp.resolve("sole.conf"),
         "pekko-raft.node { id = a, data-dir = sole, members = [" + member + "] }");
     Program server =
-        program(temp + "/plain/bin/raft", "server", "--config", "sole.conf")
+        program(home() + "/bin/raft", "server", "--config", "sole.conf")
             .variable("CACHE_DIRECTORY", cache)
             .variable("JDK_JAVA_OPTIONS", "-Xlog:class+load:loaded");
 
