@@ -323,6 +323,7 @@ class HoldersTest {
 
   @Test
   void a_latch_competes_again_even_if_its_lost_callback_throws() {
+    cluster.expectError(AssertionError.class);
     String cutOff = follower();
     Listener failing = new Listener("lost");
     LeaderLatch latch = on(cutOff, one -> one.latch("lost", failing));
