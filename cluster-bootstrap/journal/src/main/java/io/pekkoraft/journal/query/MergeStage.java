@@ -152,7 +152,6 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
       latest = lastStamp;
     }
 
-    @SuppressWarnings("ReferenceEquality") // identity is meant
     private void emitPassedItems() {
       long passed = readers.stream().mapToLong(it -> it.cursor.position).min().orElseThrow();
       List<T> items = new ArrayList<>();
@@ -262,6 +261,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
             });
       }
 
+      @SuppressWarnings("ReferenceEquality") // identity is meant
       private void settle(
           CompletableFuture<?> future, Runnable onResult, @Nullable Throwable failure) {
         if (future == request) {
