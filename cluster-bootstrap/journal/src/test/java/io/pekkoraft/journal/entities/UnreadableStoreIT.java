@@ -72,10 +72,14 @@ class UnreadableStoreIT {
     List<String> victims = fault == Fault.BAD_BLOCKS_OF_ONE_MEMBER ? List.of("a") : ids;
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       List<ActorSystem<Void>> all = start(systems, ids);
-      await(new Diary(ready(all.get(0)), "1").append("stored"));
-      for (ActorSystem<Void> system : all) {
-        readFromOwnMember(system);
-        await(member(system).snapshot(LIMIT));
+      // RocksDB may rewrite the oldest table from its cache at any time, but not the one above it.
+      Diary diary = new Diary(ready(all.get(0)), "1");
+      for (String text : List.of("stored", " twice")) {
+        await(diary.append(text));
+        for (ActorSystem<Void> system : all) {
+          readFromOwnMember(system);
+          await(member(system).snapshot(LIMIT));
+        }
       }
       ids.forEach(systems::kill); // empties the caches
 
@@ -106,7 +110,7 @@ class UnreadableStoreIT {
         readFromOwnMember(system);
         await(member(system).backup(newBackup(directory), LIMIT));
       }
-      assertThat(await(new Diary(all.get(0), "1").append(" more"))).isEqualTo("stored more");
+      assertThat(await(new Diary(all.get(0), "1").append("!"))).isEqualTo("stored twice!");
       System.out.println(
           "replaced: " + ids.stream().filter(id -> isReplaced(systems, id)).toList());
     }
