@@ -35,6 +35,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.pattern.StatusReply;
+import org.apache.pekko.serialization.DisabledJavaSerializer.JavaSerializationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -266,6 +267,7 @@ final class ReplicatedActorTest {
 
   @Test
   void an_actor_of_another_process_gets_replies_and_each_error_reply_keeps_its_outcome() {
+    cluster.expectError(JavaSerializationException.class);
     amounts();
     String leader = leader();
     String other = cluster.others(leader).get(0);
