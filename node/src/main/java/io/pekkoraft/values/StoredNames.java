@@ -94,10 +94,12 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
       return new Named(field, name, false, null);
     }
     AccessorTrial trial = AccessorTrial.of(type, getter);
+    // A getter that only creates its collection has computed nothing.
+    boolean createsEmpty = AccessorTrial.isEmptyCollection(trial.returned());
     return new Named(
         field,
         name,
-        trial.showsCache(type, field, getter),
+        !createsEmpty && FieldWrites.canAssign(getter, field),
         field.getType().isInstance(trial.returned()) ? trial.returned() : null);
   }
 

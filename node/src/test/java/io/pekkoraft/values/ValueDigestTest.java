@@ -368,8 +368,8 @@ class ValueDigestTest {
 
     private void compute() {
       if (highest == null) {
-        lowest = all.stream().min(Integer::compare).orElse(0);
-        highest = all.stream().max(Integer::compare).orElse(0);
+        lowest = Collections.min(all);
+        highest = Collections.max(all);
       }
     }
   }

@@ -29,7 +29,7 @@ final class MemberHandle implements AutoCloseable {
         main,
         "-Xmx" + heap,
         "-XX:+ExitOnOutOfMemoryError",
-        // JDK 24 and later warn that Pekko uses Unsafe; older ones do not know the option.
+        // The JDK would warn that Pekko uses Unsafe.
         "--sun-misc-unsafe-memory-access=allow");
   }
 

@@ -121,11 +121,7 @@ class ApplicationsIT {
         Program.of(
                 java,
                 "-Xmx256m",
-                // docs/setup.md recommends these two options.
-                "--sun-misc-unsafe-memory-access=allow",
-                // Makes CompletableFuture use the common pool. On a small machine the pool's
-                // parallelism would be below two, and the pool would not be used.
-                "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
+                "--sun-misc-unsafe-memory-access=allow", // as docs/setup.md recommends
                 "-jar",
                 jar)
             .variables(variables)

@@ -51,7 +51,7 @@ public final class ChildNode {
             // compiling would take CPU time from the nodes.
             "-XX:TieredStopAtLevel=1",
             collector(),
-            // JDK 24 and later warn about Pekko's use of Unsafe; older ones ignore the property.
+            // The JDK would warn that Pekko uses Unsafe.
             "-Dsun.misc.unsafe.memory.access=allow",
             "-cp",
             System.getProperty("java.class.path"),
