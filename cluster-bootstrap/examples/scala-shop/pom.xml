@@ -70,7 +70,7 @@
       <plugin>
         <groupId>net.alchim31.maven</groupId>
         <artifactId>scala-maven-plugin</artifactId>
-        <version>4.10.3</version>
+        <version>4.10.2</version>
         <configuration>
           <scalaVersion>2.13.18</scalaVersion>
           <!-- Without the incremental compiler, which takes longer to set up than one file takes to compile. -->

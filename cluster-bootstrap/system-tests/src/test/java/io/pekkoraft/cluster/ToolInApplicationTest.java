@@ -92,6 +92,7 @@ class ToolInApplicationTest {
   private Program status(Systems systems, String... properties) {
     List<String> options = new ArrayList<>(List.of(properties));
     options.add("-XX:TieredStopAtLevel=1");
+    options.add("--sun-misc-unsafe-memory-access=allow"); // as docs/setup.md recommends
     return Program.java(
             resources + File.pathSeparator + Program.CLASS_PATH,
             RaftCommand.class.getName(),
