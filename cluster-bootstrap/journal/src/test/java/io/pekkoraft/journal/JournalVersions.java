@@ -2,6 +2,7 @@ package io.pekkoraft.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 
@@ -12,10 +13,10 @@ public final class JournalVersions {
   private JournalVersions() {}
 
   /**
-   * Waits until all members use version 2, and the voters have reported their clocks and disks for
-   * the first time.
+   * Waits until all members use the newest version, and the voters have reported their clocks and
+   * disks for the first time.
    */
-  public static void awaitSecond(ApplicationCluster cluster) {
+  public static void awaitNewest(ApplicationCluster cluster) {
     for (String node : cluster.names()) {
       var ready = cluster.on(node, it -> RaftJournal.get(it).whenReady(LIMIT));
       cluster.await("the journal", LIMIT, ready);
@@ -24,7 +25,8 @@ public final class JournalVersions {
     for (String node : cluster.names()) {
       for (var member : RaftJournal.get(cluster.system(node)).members()) {
         var status = cluster.on(node, it -> member.status());
-        assertThat(cluster.await("a status", LIMIT, status).version()).isEqualTo(2);
+        assertThat(cluster.await("a status", LIMIT, status).version())
+            .isEqualTo(JournalMachine.NEWEST_VERSION);
       }
     }
   }

@@ -80,8 +80,9 @@ public final class BatchingJournalClient implements JournalClient {
           .thenCompose(ended -> eventsOf(id, 1, 0, 0, ReadConsistency.linearizable()))
           .thenApply(page -> known(Kind.EVENTS, id, page).last());
     }
-    return sender.submitInBurst(
-        id, false, (count, none) -> new JournalOperation.Open(id, count), afterBurst);
+    ChangeSender.Steps open =
+        (count, newCount) -> new JournalOperation.Open(id, Math.max(count, newCount));
+    return sender.submitInBurst(id, false, open, afterBurst);
   }
 
   @Override

@@ -90,7 +90,8 @@ final class ChangeSender {
      *
      * @param count the number that this client has given to the change; it is the same in all steps
      * @param value for the first step, the value {@code first} that was submitted with the change.
-     *     For a later step, the value in the {@code CONTINUE} result of the previous step
+     *     For a later step, the value in the {@code CONTINUE} result of the previous step. For an
+     *     {@code Open} that was refused as a late copy, its new count
      */
     JournalOperation make(long count, long value);
   }
@@ -379,7 +380,14 @@ final class ChangeSender {
           fail(change, ChangeFailures.invalid(change, e), completions);
         }
       }
-      default -> fail(change, ChangeFailures.refusedBy(change, result), completions);
+      default -> {
+        if (change.isOpen && result.code() == OperationResult.Code.FENCED) {
+          // The entity has not recovered yet, so a new Open serves it as well as the refused one.
+          queue.proceed(change, link.nextCount(), link.newDeadline());
+        } else {
+          fail(change, ChangeFailures.refusedBy(change, result), completions);
+        }
+      }
     }
   }
 

@@ -57,6 +57,7 @@ final class PendingChange {
   long deadline;
   boolean isAnsweredWithClock;
   boolean isAppend;
+  boolean isOpen;
 
   /** Whether an earlier attempt or step may have had an effect. */
   boolean mayBeDone;
@@ -92,6 +93,7 @@ final class PendingChange {
     keyBytes = step.keyBytes();
     isAnsweredWithClock = step.isAnsweredWithClock();
     isAppend = step instanceof JournalOperation.Append;
+    isOpen = step instanceof JournalOperation.Open;
     deadline = newDeadline;
   }
 

@@ -15,6 +15,8 @@ import io.pekkoraft.log.NameRules;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,13 +120,16 @@ public record JournalConfiguration(
   }
 
   /**
-   * Returns the newest allowed version of the state machine. That is 1 if the operator has turned
-   * version 2 off in {@code pekko-raft.without-features}. This choice has no setting of its own,
-   * because an older release would refuse an unknown key.
+   * Returns the newest allowed version of the state machine. The name {@code journal-N} in {@code
+   * pekko-raft.without-features} holds back version N and all later ones. This choice has no
+   * setting of its own, because an older release would refuse an unknown key.
    */
   private static int allowedVersion(Config all) {
-    boolean isHeld = all.getStringList("pekko-raft.without-features").contains("journal-2");
-    return isHeld ? 1 : JournalMachine.NEWEST_VERSION;
+    List<String> heldBack = all.getStringList("pekko-raft.without-features");
+    return IntStream.range(1, JournalMachine.NEWEST_VERSION)
+        .filter(version -> heldBack.contains("journal-" + (version + 1)))
+        .findFirst()
+        .orElse(JournalMachine.NEWEST_VERSION);
   }
 
   private static long bytes(Config all, String key, int shares) {

@@ -43,9 +43,8 @@ final class EventTable {
    * @param generation how many times the journal's import and export lock has changed, or -1 in
    *     state machine version 1, which does not store this number in the id's head
    */
-  OperationResult open(long bootId, JournalOperation.Open open, long generation) {
+  OperationResult open(long bootId, EntityHead head, JournalOperation.Open open, long generation) {
     String id = open.persistenceId();
-    EntityHead head = heads.get(id);
     if (WriteFences.takesOwnership(head, bootId, open.count())) {
       head.owner = bootId;
       head.ownerCount = open.count();

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies well-formed commands to the tables of a partition. State machine version 1 is the
- * behaviour of release 0.3.0. It must not change, because old logs are replayed and old members run
- * beside newer ones. This class contains all branches between versions 1 and 2.
+ * behaviour of release 0.3.0, and version 2 is that of 0.4.0 to 0.6.0. They must not change,
+ * because old logs are replayed and old members run beside newer ones. This class contains all
+ * branches between the versions.
  */
 final class JournalChanges {
   /**
@@ -41,7 +42,9 @@ final class JournalChanges {
   private final EntitySnapshotTable snapshots;
   private final StateTable states;
   private final MigrationWrites migration;
+  private final FormerOwners formerOwners;
   private boolean isVersion2;
+  private boolean isVersion3;
 
   JournalChanges(OrderedStore store, JournalMachine.Bounds bounds) {
     this.store = store;
@@ -54,10 +57,12 @@ final class JournalChanges {
     this.snapshots = new EntitySnapshotTable(store, uploads);
     this.states = new StateTable(store, counters, topics);
     this.migration = new MigrationWrites(store, counters, heads, events, states);
+    this.formerOwners = new FormerOwners(store);
   }
 
   void useVersion(int version) {
     isVersion2 = version >= 2;
+    isVersion3 = version >= 3;
   }
 
   /**
@@ -130,7 +135,7 @@ final class JournalChanges {
     } else if (operation instanceof JournalOperation.Append write) {
       return append(batch, write, isFull);
     } else if (operation instanceof JournalOperation.Open open) {
-      return events.open(batch.bootId(), open, isVersion2 ? migration.generation() : -1);
+      return open(batch.bootId(), open);
     } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
       if (isVersion2 && !deletion.asOwner() && deletion.to() == 0) {
         events.disown(deletion.persistenceId()); // an owner would block snapshot changes
@@ -179,6 +184,16 @@ final class JournalChanges {
       first.ifPresent(cause -> gaps.addImport(cause, before));
     }
     return result;
+  }
+
+  private OperationResult open(long bootId, JournalOperation.Open open) {
+    EntityHead head = heads.get(open.persistenceId());
+    if (isVersion3
+        && head.owner != bootId
+        && !formerOwners.tryReplace(head, bootId, open.count())) {
+      return WriteFences.fenced(head);
+    }
+    return events.open(bootId, head, open, isVersion2 ? migration.generation() : -1);
   }
 
   private OperationResult append(

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * error result. Later exceptions are not caught: a store failure is local to this member, so it
  * must stop the member and never become a result.
  *
- * <p>Version 2 of the state machine accepts the same command format as version 1, so that no client
- * has to know the version before it writes.
+ * <p>All versions of the state machine accept the same command format, so that no client has to
+ * know the version before it writes.
  */
 public final class JournalMachine
     implements SystemMachine, SlowQueries, ReplaceableStore, FileBackedState {
@@ -59,7 +59,7 @@ public final class JournalMachine
     }
   }
 
-  public static final int NEWEST_VERSION = 2;
+  public static final int NEWEST_VERSION = 3;
 
   private static final String REMOVAL_TIMER = "removals";
 

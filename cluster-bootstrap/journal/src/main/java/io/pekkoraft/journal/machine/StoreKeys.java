@@ -30,6 +30,10 @@ final class StoreKeys {
     return named('h', id);
   }
 
+  static byte[] formerOwner(long bootId) {
+    return numbered(new byte[] {'f'}, bootId);
+  }
+
   /**
    * Returns the key of a slot in the ring buffer that lists the ids of entities which have started
    * but stored no event. An id's {@link EntityHead} expires when its slot is reused.

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>An {@code Open}, which an entity sends when it recovers, makes the sending process the
  *       owner of the persistence id. From then on, only writes that the owner sent after the {@code
  *       Open} are stored. So an earlier write is either replayed by the recovery or never stored.
+ *       From state machine version 3 on, {@link FormerOwners} refuses a late copy of an earlier
+ *       owner's {@code Open}.
  *   <li>Only the owner deletes events, so none disappears during the owner's replay. From state
  *       machine version 2 on, only the owner changes snapshots.
  *   <li>After a restore, a running entity may hold state that the journal has lost. It cannot
@@ -26,8 +28,8 @@ final class WriteFences {
   private WriteFences() {}
 
   /**
-   * Returns whether an {@code Open} takes effect. It does not if it is a duplicate, or if a later
-   * request of the same process has overtaken it.
+   * Returns whether an {@code Open} takes effect. It does not if the owner repeats it, or if a
+   * later request of the owner has overtaken it.
    */
   static boolean takesOwnership(EntityHead head, long bootId, long count) {
     return head.owner != bootId || count > head.ownerCount;

@@ -163,7 +163,9 @@ public sealed interface JournalOperation
 
   /**
    * Makes the sending process the owner of a persistence id, which fences off the entity's
-   * instances in other processes. The result contains the id's highest sequence number.
+   * instances in other processes. The result contains the id's highest sequence number. It is
+   * {@code FENCED} if the request could be a late copy. A sender that still waits for it then opens
+   * the id again, with a new count.
    */
   record Open(String persistenceId, long count) implements JournalOperation {
     public Open {

@@ -3,7 +3,7 @@ package io.pekkoraft.journal.protocol;
 import java.util.List;
 
 /**
- * The status of a partition. Only state machine version 2 reports it.
+ * The status of a partition. State machine version 1 does not report it.
  *
  * @param lastEpoch the latest epoch seen in a command or a voter's report, or 0
  * @param isRemoving whether the keys of deleted events are still being removed

@@ -116,6 +116,45 @@ class BatchingJournalClientTest {
   }
 
   @Test
+  void a_late_copy_of_an_open_takes_nothing_from_the_successor() {
+    String leader = group.leader();
+    Caller earlier = in("d");
+    Caller successor = in(leader);
+    earlier.call(c -> c.open("late|1"));
+    byte[] copy = earlier.traffic.commands.getLast();
+    successor.call(c -> c.open("late|1"));
+
+    group.await(cluster.on(leader, any -> group.member(leader).propose(copy, TIMEOUT)));
+
+    assertThat(earlier.failure(c -> c.deleteSnapshots("late|1", SnapshotCriteria.ALL)).reason())
+        .isEqualTo(Reason.FENCED);
+    successor.call(c -> write(c, "late|1", 1));
+    assertThat(numbers(successor, "late|1")).containsExactly(1L);
+  }
+
+  @Test
+  void an_open_that_was_overtaken_by_one_of_a_lost_id_still_makes_its_process_the_owner() {
+    Caller other = in(group.leader());
+    Caller caller = in(group.leader());
+    other.call(c -> c.open("overtaken|1"));
+    caller.call(c -> c.open("overtaken|first"));
+    CompletableFuture<Boolean> arrives = new CompletableFuture<>();
+    caller.traffic.nextCommandWaitsFor = arrives;
+    var overtaken = caller.start(c -> c.open("overtaken|1"));
+    caller.call(c -> c.open("overtaken|2"));
+    other.call(c -> c.open("overtaken|2"));
+
+    caller.call(c -> {
+      arrives.complete(true);
+      return overtaken;
+    });
+
+    assertThat(other.failure(c -> write(c, "overtaken|1", 1)).reason()).isEqualTo(Reason.FENCED);
+    caller.call(c -> write(c, "overtaken|1", 1));
+    assertThat(caller.client.failures(Reason.FENCED)).isZero();
+  }
+
+  @Test
   void open_and_write_requests_are_sent_as_one_command_when_their_burst_ends() {
     Caller caller = in(group.leader());
     caller.call(c -> c.open("burst|first"));

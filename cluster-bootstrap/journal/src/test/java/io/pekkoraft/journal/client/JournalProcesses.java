@@ -60,6 +60,7 @@ final class JournalProcesses {
     int reads;
     long epochOfLastCommand;
     boolean losesEveryOtherOutcome;
+    CompletableFuture<?> nextCommandWaitsFor = CompletableFuture.completedFuture(true);
 
     /** Makes the members reject the queries that release 0.3.0 does not know. */
     boolean rejectsNewQueries;
@@ -73,8 +74,10 @@ final class JournalProcesses {
           commands.add(command);
           epochOfLastCommand = JournalBatch.decode(command).epoch();
           boolean isLost = losesEveryOtherOutcome && commandSizes.size() % 2 == 1;
-          return group
-              .proposeIn(epoch, command, timeout)
+          CompletableFuture<?> delay = nextCommandWaitsFor;
+          nextCommandWaitsFor = CompletableFuture.completedFuture(true);
+          return delay
+              .thenCompose(ended -> group.proposeIn(epoch, command, timeout))
               .thenApply(outcome -> isLost ? new Outcome.Indeterminate("lost") : outcome);
         }
 

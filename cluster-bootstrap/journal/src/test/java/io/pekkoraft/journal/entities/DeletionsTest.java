@@ -40,7 +40,7 @@ class DeletionsTest {
 
   @BeforeEach
   void awaitVersion2() {
-    JournalVersions.awaitSecond(cluster);
+    JournalVersions.awaitNewest(cluster);
   }
 
   @AfterEach

@@ -47,7 +47,7 @@ class FullJournalTest {
 
   @Test
   void a_full_journal_refuses_only_new_data_and_resumes_when_space_is_freed() {
-    JournalVersions.awaitSecond(cluster);
+    JournalVersions.awaitNewest(cluster);
     entities.await(entities.diary("a", "1").append("x"));
     ClassicEntity classic = cluster.on("b", ClassicEntity::new);
     classic.run(actor -> actor.write("old"));
@@ -77,7 +77,7 @@ class FullJournalTest {
     String reserve = "pekko-raft.persistence.journal.free-space-reserve = 256 KiB";
     try (SimulatedEntities filled = SimulatedEntities.start(KIT.config(reserve))) {
       ApplicationCluster nodes = filled.cluster();
-      JournalVersions.awaitSecond(nodes);
+      JournalVersions.awaitNewest(nodes);
       filled.await(filled.diary("a", "1").append("x"));
       ClassicEntity classic = nodes.on("b", ClassicEntity::new);
       classic.run(actor -> actor.write("x".repeat(50_000)));
@@ -101,7 +101,7 @@ class FullJournalTest {
 
   @Test
   void low_space_on_one_member_stops_writes_only_when_another_member_is_down() {
-    JournalVersions.awaitSecond(cluster);
+    JournalVersions.awaitNewest(cluster);
     leaveLittleRoom("b");
     assertThat(entities.await(entities.diary("a", "1").append("x"))).isEqualTo("x");
 
@@ -132,7 +132,7 @@ class FullJournalTest {
    */
   @Test
   void an_idle_member_commits_its_store_whenever_its_free_space_has_halved() {
-    JournalVersions.awaitSecond(cluster);
+    JournalVersions.awaitNewest(cluster);
     long first = lastCommitWithRoom(100);
 
     assertThat(lastCommitWithRoom(70)).isEqualTo(first);

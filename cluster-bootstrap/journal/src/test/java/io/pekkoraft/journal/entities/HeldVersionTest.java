@@ -7,26 +7,27 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class HeldVersionTest {
   @ParameterizedTest
-  @ValueSource(strings = {"all", "3"})
-  void the_journal_keeps_version_1_while_the_without_features_setting_lists_journal_2(
-      String replicas) {
+  @CsvSource({"all, journal-2, 1", "3, journal-3, 2"})
+  void the_journal_keeps_its_version_while_the_without_features_setting_lists_the_next(
+      String replicas, String feature, int version) {
     var kit =
         SimulatedEntities.KIT.config(
-            "pekko-raft { without-features = [journal-2], journal.replicas = " + replicas + " }");
+            "pekko-raft { without-features = [%s], journal.replicas = %s }"
+                .formatted(feature, replicas));
     try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
       ApplicationCluster cluster = entities.cluster();
       entities.await(entities.diary("a", "1").append("one"));
       Explanation held = whyAtLeader(entities);
-      assertThat(held.status().version()).isEqualTo(1);
+      assertThat(held.status().version()).isEqualTo(version);
       assertThat(held.members()).anyMatch(line -> line.contains("without-features"));
 
       // Only a and b drop the setting. Member c keeps it, but the setting only stops a leader from
-      // raising the version. So c must follow the others to version 2.
+      // raising the version. So c must follow the others to version 3.
       for (String id : cluster.names()) {
         cluster.crash(id);
       }
@@ -39,7 +40,7 @@ class HeldVersionTest {
 
       Explanation released = whyAtLeader(entities);
       assertThat(released.members()).noneMatch(line -> line.contains("without-features"));
-      assertThat(entities.await(entities.member("c").status()).version()).isEqualTo(2);
+      assertThat(entities.await(entities.member("c").status()).version()).isEqualTo(3);
       assertThat(entities.await(entities.diary("c", "1").append(" two"))).isEqualTo("one two");
     }
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class LateRecoveryTest {
 
   @Test
-  void a_late_copy_of_a_recovery_request_fences_the_newer_instance_but_loses_no_event() {
+  void a_late_copy_of_a_recovery_request_does_not_take_the_id_from_the_newer_instance() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       String leader = entities.leader();
@@ -48,11 +48,10 @@ class LateRecoveryTest {
       cluster.network().releaseAll();
       cluster.elapse(Duration.ofSeconds(1));
 
-      assertThat(entities.await(older.append(" two"))).isEqualTo("one two");
-      CompletableFuture<String> deposed = newer.append(" fork");
-      cluster.await("the newer instance fails", LIMIT, newer::isStopped);
+      CompletableFuture<String> deposed = older.append(" fork");
+      cluster.await("the older instance fails", LIMIT, older::isStopped);
       assertThat(deposed).isNotDone();
-      assertThat(entities.await(entities.diary(second, "1").read())).isEqualTo("one two");
+      assertThat(entities.await(newer.append(" two"))).isEqualTo("one two");
     }
   }
 }

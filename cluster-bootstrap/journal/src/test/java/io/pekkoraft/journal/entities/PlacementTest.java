@@ -89,7 +89,7 @@ class PlacementTest {
 
       isUpgraded.set(true);
       journal.cluster.elapse(Duration.ofSeconds(2));
-      assertThat(versionsAt(journal, "d")).containsExactly(2, 2);
+      assertThat(versionsAt(journal, "d")).containsExactly(3, 3);
     }
   }
 

@@ -69,11 +69,11 @@ class RolloutSlipsTest {
         cluster.on(
             leader,
             system -> entities.member(leader).transferLeadership(NodeId.of(forgotten), LIMIT)));
-    assertThat(settledVersions()).containsOnly(2);
+    assertThat(settledVersions()).containsOnly(3);
 
     restart(forgotten, ""); // Setting without-features again after the upgrade is harmless.
     assertThat(append(forgotten, "3")).isEqualTo("123");
-    assertThat(settledVersions()).containsOnly(2);
+    assertThat(settledVersions()).containsOnly(3);
   }
 
   @Test

@@ -16,7 +16,7 @@ class WithoutFenceTest {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.config("c", "pekko-raft.journal.fence-by-recovery = off"))) {
       ApplicationCluster cluster = entities.cluster();
-      JournalVersions.awaitSecond(cluster);
+      JournalVersions.awaitNewest(cluster);
       ClassicEntity owner = cluster.on("a", ClassicEntity::new);
       owner.run(actor -> actor.write("one"));
       owner.expect(cluster, "recovered", "stored 1");

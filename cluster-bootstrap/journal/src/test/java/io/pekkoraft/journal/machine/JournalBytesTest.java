@@ -141,6 +141,14 @@ class JournalBytesTest {
   }
 
   @Test
+  void version_3_stores_the_request_count_of_a_former_owner() throws IOException {
+    journal.machine.useVersion(3);
+    journal.apply(10, new JournalOperation.Open("a|b", 5));
+    journal.apply(11, new JournalOperation.Open("a|b", 1));
+    assertThat(journal.image()).containsSequence(bytes(entry("66 La", "L5")));
+  }
+
+  @Test
   void the_encoding_of_queries_and_their_answers_is_stable() throws IOException {
     journal.machine.restore(new ByteArrayInputStream(bytes(IMAGE)));
     PageQuery.Window window = new PageQuery.Window(1, 0xfffff, 200);

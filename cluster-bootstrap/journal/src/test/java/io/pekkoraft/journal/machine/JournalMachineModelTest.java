@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * arrive late, out of order and several times. One member is compared with {@link JournalModel}. A
  * second member has a smaller cache, and its store is randomly committed, rolled back and restored.
  * Its state must stay equal to that of the first member. Both members begin in version 1, and
- * change to version 2 at a random step.
+ * change to each later version at a random step.
  */
 @Tag("slow")
 class JournalMachineModelTest {
@@ -98,8 +98,8 @@ class JournalMachineModelTest {
 
     private long offset;
 
-    /** The length of the log at the moment when the members change to version 2. */
-    private int upgradedAt = Integer.MAX_VALUE;
+    /** The length of the log at each moment when the members have changed to the next version. */
+    private final List<Integer> upgradedAt = new ArrayList<>();
 
     Run(long seed, OrderedStore store) {
       random = new Random(seed);
@@ -111,11 +111,12 @@ class JournalMachineModelTest {
     }
 
     void run() throws IOException {
-      int upgrade = random.nextInt(200);
+      int second = random.nextInt(200);
+      int third = second + 1 + random.nextInt(80);
       for (int step = 0; step < 300; step++) {
-        if (step == upgrade) {
-          upgradedAt = log.size();
-          steady.machine.useVersion(2);
+        if (step == second || step == third) {
+          upgradedAt.add(log.size());
+          steady.machine.useVersion(versionAt(log.size()));
         }
         network.add(newBatch(random.nextInt(8) == 0 ? 1 : 0, step));
         while (random.nextInt(4) != 0 && !network.isEmpty()) {
@@ -144,8 +145,12 @@ class JournalMachineModelTest {
       assertThat(troubled.machine.hashOfState()).isEqualTo(steady.machine.hashOfState());
     }
 
+    private int versionAt(int index) {
+      return 1 + (int) upgradedAt.stream().filter(first -> first <= index).count();
+    }
+
     private boolean isVersion2() {
-      return log.size() > upgradedAt;
+      return versionAt(log.size() - 1) >= 2;
     }
 
     private void fireTimer() {
@@ -227,7 +232,7 @@ class JournalMachineModelTest {
         OperationResult result = results.next();
         codes.merge(result.code(), 1, Integer::sum);
         if (operation instanceof JournalOperation.Open open) {
-          assertThat(result).isEqualTo(model.open(batch.bootId(), open));
+          assertThat(result).isEqualTo(model.open(batch.bootId(), open, versionAt(log.size() - 1)));
         } else if (operation instanceof JournalOperation.Append write) {
           assertThat(result).isEqualTo(withClock(model.append(batch.bootId(), write)));
         } else if (operation instanceof JournalOperation.PutState put) {
@@ -264,7 +269,7 @@ class JournalMachineModelTest {
     private void replayFrom(int index) {
       for (int at = index; at < log.size(); at++) {
         Map.Entry<byte[], byte[]> entry = log.get(at);
-        troubled.machine.useVersion(at < upgradedAt ? 1 : 2);
+        troubled.machine.useVersion(versionAt(at));
         if (entry.equals(TIMER)) {
           troubled.machine.timer(new Timers(), "removals");
         } else {

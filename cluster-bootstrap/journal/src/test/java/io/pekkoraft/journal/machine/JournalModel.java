@@ -25,6 +25,7 @@ final class JournalModel {
 
   private final Map<String, Long> highest = new HashMap<>();
   private final Map<String, Request> owners = new HashMap<>();
+  private final Map<Long, Long> lostAt = new HashMap<>();
   private final Map<String, Request> lastWrites = new HashMap<>();
   private final Map<String, Request> lastPuts = new HashMap<>();
   private final Deque<String> emptyOpens = new ArrayDeque<>();
@@ -46,9 +47,16 @@ final class JournalModel {
     return ++clock * 1024 + Math.abs(id.hashCode() % 1024);
   }
 
-  OperationResult open(long bootId, JournalOperation.Open open) {
+  OperationResult open(long bootId, JournalOperation.Open open, int version) {
     String id = open.persistenceId();
     Request owner = owners.get(id);
+    if (version >= 3 && (owner == null || owner.bootId != bootId)) {
+      if (open.count() <= lostAt.getOrDefault(bootId, 0L)) {
+        return new OperationResult(Code.FENCED, highest(id));
+      } else if (owner != null) {
+        lostAt.merge(owner.bootId, owner.count, Math::max);
+      }
+    }
     if (owner == null || owner.bootId != bootId || owner.count < open.count()) {
       owners.put(id, new Request(bootId, open.count()));
       if (highest(id) == 0) {

@@ -61,7 +61,7 @@ class FewClocksTest {
   void a_clock_that_was_behind_before_the_backup_does_not_move_the_restored_time(
       @TempDir Path directory) throws IOException {
     try (QueryCluster world = new QueryCluster(QueryCluster.partitioned(1, ""))) {
-      JournalVersions.awaitSecond(world.cluster);
+      JournalVersions.awaitNewest(world.cluster);
       world.store(FIRST, "other", "x");
       world.cluster.machine("b").setTimeOfDayError(Duration.ofDays(-365));
       world.store(FIRST, "other", "y");
@@ -69,7 +69,7 @@ class FewClocksTest {
       world.restore(List.of(world.backUp(0, directory)), directory);
       world.cluster.crash("b");
       world.cluster.start("b");
-      JournalVersions.awaitSecond(world.cluster);
+      JournalVersions.awaitNewest(world.cluster);
       world.store(FIRST, TAG, "today");
 
       assertThat(after(world, timeOfDay(world, Duration.ofDays(300)))).isEmpty();

@@ -53,7 +53,7 @@ class LostOffsetsTest {
 
   @BeforeEach
   void awaitVersion2() {
-    JournalVersions.awaitSecond(cluster);
+    JournalVersions.awaitNewest(cluster);
   }
 
   @AfterEach

@@ -65,7 +65,7 @@ class MergedQueriesTest {
 
   @BeforeEach
   void useEachPartition() {
-    JournalVersions.awaitSecond(cluster);
+    JournalVersions.awaitNewest(cluster);
     IntStream.range(0, 4).forEach(partition -> world.store(idIn("Other", partition), "other", "x"));
   }
 

@@ -40,7 +40,7 @@ class OffsetCheckTest {
 
   private static QueryCluster partitioned(int partitions) {
     QueryCluster world = new QueryCluster(QueryCluster.partitioned(partitions, ""));
-    JournalVersions.awaitSecond(world.cluster);
+    JournalVersions.awaitNewest(world.cluster);
     return world;
   }
 
@@ -62,7 +62,7 @@ class OffsetCheckTest {
     world.restore(backups, directory);
     world.cluster.crash("b");
     world.cluster.start("b");
-    JournalVersions.awaitSecond(world.cluster);
+    JournalVersions.awaitNewest(world.cluster);
   }
 
   private static void requireRefused(QueryCluster world, Offset lost) {

@@ -41,7 +41,7 @@ class StampsAndClocksTest {
 
   @BeforeEach
   void useBothPartitions() {
-    JournalVersions.awaitSecond(cluster);
+    JournalVersions.awaitNewest(cluster);
     List.of(FIRST, SECOND).forEach(id -> world.store(id, "other", "x"));
   }
 
