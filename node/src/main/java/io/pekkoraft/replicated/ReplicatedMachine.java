@@ -210,7 +210,7 @@ final class ReplicatedMachine<S>
     if (handler == null) {
       throw differsFromSender("there is no handler for " + command.getClass().getName(), null);
     }
-    OfSameObject before = watch.before(state);
+    OfSameObject before = watch.beforeCommand(command.getClass(), state);
     Consumer<Object> comparison =
         compared == null ? null : compared.before(name, version, bytes, state, values);
     Update<S, ?> update;
@@ -317,7 +317,7 @@ final class ReplicatedMachine<S>
    * change in place is not undone, because that would need a copy of the state before each command.
    */
   private byte[] refusal(Object command, @Nullable OfSameObject before, String why, byte[] reason) {
-    return switch (watch.after(before, state)) {
+    return switch (watch.afterRefusal(command.getClass(), before, state)) {
       case UNCHANGED -> ReplyLayout.refusedByHandler(true, why, reason);
       case UNKNOWN ->
           ReplyLayout.refusedByHandler(

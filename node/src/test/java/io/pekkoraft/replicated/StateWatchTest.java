@@ -72,6 +72,22 @@ final class StateWatchTest {
   }
 
   @Test
+  void commands_that_were_never_refused_take_a_tenth_of_the_time_and_none_from_other_commands() {
+    digestNanos = STEP_NANOS;
+    assertThat(watch.afterRefusal(String.class, watch.beforeCommand(String.class, state), state))
+        .isEqualTo(Verdict.UNCHANGED);
+    int watched = 0;
+    for (int i = 1; i <= 100_000; i++) {
+      nowNanos += STEP_NANOS;
+      watched += watch.beforeCommand(Long.class, state) == null ? 0 : 1;
+      if (i % 50 == 0) {
+        assertThat(watch.beforeCommand(String.class, state)).isNotNull();
+      }
+    }
+    assertThat(watched).isBetween(500, 550);
+  }
+
+  @Test
   void a_new_order_and_a_change_inside_an_object_of_the_jdk_are_changes() {
     Set<Integer> queue = new LinkedHashSet<>(List.of(1, 2));
     Calendar day = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
