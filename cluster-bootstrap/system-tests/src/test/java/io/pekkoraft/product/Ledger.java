@@ -59,7 +59,8 @@ class Ledger implements StateMachine {
   Ledger(Run run, Node node, History history, Era era, Duration timer) {
     this.run = run;
     this.node = node;
-    this.editedThrough = node.editedThrough;
+    // That index is one of the main ledger. In another group, it could cover new commands.
+    this.editedThrough = history.equals(run.history) ? node.editedThrough : 0;
     this.history = history;
     this.era = era;
     this.timer = timer;
