@@ -114,7 +114,8 @@ public final class LogValues {
     for (int i = 0; i < count; i++) {
       NodeId id = readNode(input);
       long incarnation = input.readLong();
-      String address = Fields.readText(input, "address", Limits.MAX_ADDRESS_BYTES);
+      // Each group keeps several configurations, and all groups of a process name few addresses.
+      String address = Fields.readText(input, "address", Limits.MAX_ADDRESS_BYTES).intern();
       int flags = withFlags ? input.readByte() : 0;
       if ((flags & ~(WITNESS | ONLY_LEARNS)) != 0) {
         throw new MalformedBytesException("a member has unknown flags: " + flags);

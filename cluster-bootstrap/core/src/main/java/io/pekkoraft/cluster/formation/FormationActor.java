@@ -20,8 +20,6 @@ import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.wal.WalStores;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -67,9 +65,6 @@ public final class FormationActor
   private final FormationPhase phase = new FormationPhase();
   private Runnable endWatch = () -> {};
 
-  /** Cached, because Pekko requests the handler for each command and building it is expensive. */
-  private final CommandHandler<Command, FormationEvent, FormationState> commandHandler;
-
   private FormationActor(
       Settings settings,
       FormationListener listener,
@@ -89,7 +84,6 @@ public final class FormationActor
     this.start =
         new StartProcedure(settings, listener, phase, discovery, conflicts, sender, timers, mayRun);
     this.joining = new JoinProgress(settings, listener, phase, discovery);
-    commandHandler = buildCommandHandler();
   }
 
   /**
@@ -161,49 +155,39 @@ public final class FormationActor
 
   @Override
   public CommandHandler<Command, FormationEvent, FormationState> commandHandler() {
-    return commandHandler;
+    return this::onCommand;
   }
 
-  private CommandHandler<Command, FormationEvent, FormationState> buildCommandHandler() {
-    return newCommandHandlerBuilder()
-        .forAnyState()
-        .onCommand(Statement.class, announcing(start::onStatement))
-        .onCommand(Internal.class, this::onInternal)
-        .onCommand(Permission.class, announcing(start::onPermission))
-        .onCommand(TakeNoPart.class, withoutEvent(this::onTakeNoPart))
-        .onCommand(MembersRequest.class, withoutEvent(discovery::onMembersRequest))
-        .onCommand(MembersReply.class, announcing(start::onMembersReply))
-        .onCommand(MembersChanged.class, persisting(joining::onMembersChanged))
-        .onCommand(Committed.class, persisting(joining::onCommitted))
-        .onCommand(ReplyFromOtherAddress.class, announcing(start::onReplyFromOtherAddress))
-        .onCommand(LeaderChanged.class, withoutEvent(discovery::onLeaderChanged))
-        .onCommand(JoinAnswer.class, withoutEvent(joining::onJoinAnswer))
-        .onCommand(Answer.class, withoutEvent((state, answer) -> discovery.onAnswer(answer)))
-        .onCommand(OtherGroupSeen.class, withoutEvent(discovery::onOtherGroupSeen))
-        .onCommand(EventsLost.class, this::onEventsLost)
-        .build();
-  }
-
-  /** Wraps a handler so that its event, if any, is stored and announced to the other founders. */
-  private <C> BiFunction<FormationState, C, Effect<FormationEvent, FormationState>> announcing(
-      BiFunction<FormationState, C, Optional<FormationEvent>> handler) {
-    return handler.andThen(this::persistAndAnnounce);
-  }
-
-  /** Wraps a handler so that its event, if any, is stored but not announced. */
-  private <C> BiFunction<FormationState, C, Effect<FormationEvent, FormationState>> persisting(
-      BiFunction<FormationState, C, Optional<FormationEvent>> handler) {
-    return handler.andThen(
-        event -> event.isPresent() ? Effect().persist(event.get()) : Effect().none());
-  }
-
-  /** Wraps a handler that produces no event. */
-  private <C> BiFunction<FormationState, C, Effect<FormationEvent, FormationState>> withoutEvent(
-      BiConsumer<FormationState, C> handler) {
-    return (state, command) -> {
-      handler.accept(state, command);
-      return Effect().none();
+  /** A builder of handlers would take some KiB of heap for each member. */
+  private Effect<FormationEvent, FormationState> onCommand(FormationState state, Command command) {
+    return switch (command) {
+      case Statement statement -> persistAndAnnounce(start.onStatement(state, statement));
+      case Internal internal -> onInternal(state, internal);
+      case Permission permission -> persistAndAnnounce(start.onPermission(state, permission));
+      case TakeNoPart order -> withoutEvent(() -> onTakeNoPart(state, order));
+      case MembersRequest request -> withoutEvent(() -> discovery.onMembersRequest(state, request));
+      case MembersReply reply -> persistAndAnnounce(start.onMembersReply(state, reply));
+      case MembersChanged changed -> persist(joining.onMembersChanged(state, changed));
+      case Committed committed -> persist(joining.onCommitted(state, committed));
+      case ReplyFromOtherAddress reply ->
+          persistAndAnnounce(start.onReplyFromOtherAddress(state, reply));
+      case LeaderChanged changed -> withoutEvent(() -> discovery.onLeaderChanged(state, changed));
+      case JoinAnswer answer -> withoutEvent(() -> joining.onJoinAnswer(state, answer));
+      case Answer answer -> withoutEvent(() -> discovery.onAnswer(answer));
+      case OtherGroupSeen seen -> withoutEvent(() -> discovery.onOtherGroupSeen(state, seen));
+      case EventsLost lost -> onEventsLost(lost);
+      case Formation.Restart forSupervisor -> Effect().unhandled();
     };
+  }
+
+  /** Stores the event, if there is one, without announcing it to the other founders. */
+  private Effect<FormationEvent, FormationState> persist(Optional<FormationEvent> event) {
+    return event.isPresent() ? Effect().persist(event.get()) : Effect().none();
+  }
+
+  private Effect<FormationEvent, FormationState> withoutEvent(Runnable handler) {
+    handler.run();
+    return Effect().none();
   }
 
   @Override
