@@ -210,17 +210,24 @@ final class IdleGroups {
     return asleep.getOrDefault(node, Set.of()).contains(one.group.id);
   }
 
+  /** A group with a running timer is not idle yet, so its limit begins when the timer fires. */
   private void awaitSleep() {
     List<Node> members = run.deployment.members();
+    boolean hasTimers = !all().stream().allMatch(IdleWorkload::haveTimersFired);
     await(
         Invariant.IDLE_GROUPS_SLEEP,
+        LIMIT_MILLIS + (hasTimers ? IdleWorkload.TIMER.toMillis() : 0),
         one -> members.stream().allMatch(node -> node.isAway || sleeps(one, node)));
   }
 
-  /** Lets time pass until the condition holds for all groups at once. */
   private void await(Invariant invariant, Predicate<IdleWorkload> condition) {
+    await(invariant, LIMIT_MILLIS, condition);
+  }
+
+  /** Lets time pass until the condition holds for all groups at once. */
+  private void await(Invariant invariant, long limitMillis, Predicate<IdleWorkload> condition) {
     for (int waited = 0; !all().stream().allMatch(condition); waited += STEP_MILLIS) {
-      if (waited > LIMIT_MILLIS) {
+      if (waited > limitMillis) {
         List<String> late =
             all().stream().filter(condition.negate()).map(one -> one.group.id).toList();
         run.fail(invariant, "still waiting for " + late + Membership.describe(run));

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * sleeps.
  */
 final class IdleWorkload implements Workload {
-  private static final Duration TIMER = Duration.ofSeconds(3);
+  static final Duration TIMER = Duration.ofSeconds(3);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration AGE = Duration.ofMillis(500);
 
