@@ -3,9 +3,9 @@ package io.pekkoraft.replicated;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.values.ValueDigest;
 import io.pekkoraft.values.ValueDigest.OfSameObject;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nothing says in advance that a command will be refused, and no cheaper test sees a change in
  * place. A digest takes time in proportion to the state, so the digests get a twentieth of the
- * time. That covers every request to a small state, and to a larger one under light load. Other
- * requests go unwatched, and then nothing is claimed about them.
+ * time. Requests beyond that go unwatched, and then nothing is claimed about them.
  *
- * <p>Most classes of commands are never refused, and their digests are wasted. So the classes that
- * have had no refusal yet share a second budget, which is a tenth of that size.
+ * <p>Most classes of commands are never refused, and their digests are wasted. So until its first
+ * refusal, each class has a budget of its own, which is a tenth of that size.
  */
 final class StateWatch {
   /** What a handler has done to the state. */
@@ -34,13 +33,11 @@ final class StateWatch {
 
   private final LongSupplier monotonicNanos;
   private final DigestBudget budget;
-  private final DigestBudget budgetOfNeverRefused;
-  private final Set<Class<?>> refusedCommands = new HashSet<>();
+  private final Map<Class<?>, DigestBudget> budgetsOfCommands = new HashMap<>();
 
   StateWatch(LongSupplier monotonicNanos) {
     this.monotonicNanos = monotonicNanos;
     budget = new DigestBudget(20, monotonicNanos.getAsLong());
-    budgetOfNeverRefused = new DigestBudget(200, monotonicNanos.getAsLong());
   }
 
   /** Returns the argument for {@link #after}. Takes a digest only if there is time for it. */
@@ -50,7 +47,12 @@ final class StateWatch {
 
   /** Like {@link #before}, for a command of this class. */
   @Nullable OfSameObject beforeCommand(Class<?> command, Object state) {
-    return digestIfDue(state, refusedCommands.contains(command) ? budget : budgetOfNeverRefused);
+    DigestBudget payer = budgetsOfCommands.get(command);
+    if (payer == null) {
+      payer = new DigestBudget(200, monotonicNanos.getAsLong());
+      budgetsOfCommands.put(command, payer);
+    }
+    return digestIfDue(state, payer);
   }
 
   /** Like {@link #before}, whether or not there is time. */
@@ -59,7 +61,7 @@ final class StateWatch {
   }
 
   Verdict afterRefusal(Class<?> command, @Nullable OfSameObject before, Object state) {
-    refusedCommands.add(command);
+    budgetsOfCommands.put(command, budget);
     return after(before, state);
   }
 

@@ -88,6 +88,17 @@ final class StateWatchTest {
   }
 
   @Test
+  void the_first_refusal_of_a_rare_command_is_watched_in_a_small_state() {
+    digestNanos = 10_000;
+    for (int i = 0; i < 10_000; i++) { // A thousand commands per second, for ten seconds.
+      nowNanos += STEP_NANOS;
+      watch.beforeCommand(Long.class, state);
+    }
+    assertThat(watch.afterRefusal(String.class, watch.beforeCommand(String.class, state), state))
+        .isEqualTo(Verdict.UNCHANGED);
+  }
+
+  @Test
   void a_new_order_and_a_change_inside_an_object_of_the_jdk_are_changes() {
     Set<Integer> queue = new LinkedHashSet<>(List.of(1, 2));
     Calendar day = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
