@@ -28,7 +28,7 @@ final class EntityHead {
 
   /**
    * The generation (number of changes) of the journal's import and export lock at the time of the
-   * latest {@code Open}.
+   * latest {@code Open} or, from state machine version 3 on, of the owner's latest write.
    */
   long openGeneration;
 

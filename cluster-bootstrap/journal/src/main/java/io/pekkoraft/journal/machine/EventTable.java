@@ -13,6 +13,7 @@ import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.StoreView;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The events of all ids, with their indexes by entity type and by tag, and the list of ids. */
@@ -23,20 +24,26 @@ final class EventTable {
   private final WrittenTopics topics;
   private final EventRemovals removals;
   private final int emptyHeads;
+  private final Consumer<EntityHead> beforeOwnerEnds;
 
+  /**
+   * @param beforeOwnerEnds receives a head that is about to be removed, or left without an owner
+   */
   EventTable(
       OrderedStore store,
       JournalCounters counters,
       HeadTable heads,
       WrittenTopics topics,
       EventRemovals removals,
-      int emptyHeads) {
+      int emptyHeads,
+      Consumer<EntityHead> beforeOwnerEnds) {
     this.store = store;
     this.counters = counters;
     this.heads = heads;
     this.topics = topics;
     this.removals = removals;
     this.emptyHeads = emptyHeads;
+    this.beforeOwnerEnds = beforeOwnerEnds;
   }
 
   /**
@@ -71,7 +78,11 @@ final class EventTable {
     byte[] place = StoreKeys.emptyHead(number % emptyHeads);
     if (number > emptyHeads) {
       String earlier = new String(StampScan.referenced(store, place), UTF_8);
-      if (heads.get(earlier).emptyOpen == number - emptyHeads) {
+      EntityHead expired = heads.get(earlier);
+      if (expired.emptyOpen == number - emptyHeads) {
+        if (!earlier.equals(id)) { // the caller stores that head again, with its new owner
+          beforeOwnerEnds.accept(expired);
+        }
         heads.remove(earlier);
       }
     }
@@ -147,6 +158,7 @@ final class EventTable {
   void disown(String id) {
     EntityHead head = heads.get(id);
     if (head.owner != 0) {
+      beforeOwnerEnds.accept(head);
       head.disown();
       heads.put(id, head);
     }

@@ -23,19 +23,16 @@ final class FormerOwners {
     this.store = store;
   }
 
-  /**
-   * Returns whether a process may take an id that it does not own. If it may, the present owner is
-   * recorded as a former one.
-   */
-  boolean tryReplace(EntityHead head, long bootId, long count) {
-    if (count <= lostAt(bootId)) {
-      return false;
-    }
+  boolean mayBeLateCopy(long bootId, long count) {
+    return count <= lostAt(bootId);
+  }
+
+  /** Records the head's owner, which is about to lose the id. */
+  void add(EntityHead head) {
     if (head.owner != 0 && head.ownerCount > lostAt(head.owner)) {
       byte[] value = new FieldOutput(Long.BYTES).putLong(head.ownerCount).toBytes();
       store.put(StoreKeys.formerOwner(head.owner), value);
     }
-    return true;
   }
 
   /** Returns the highest request count in a head that the process has lost, or 0. */

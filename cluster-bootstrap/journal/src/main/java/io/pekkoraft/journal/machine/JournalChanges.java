@@ -52,7 +52,9 @@ final class JournalChanges {
     this.heads = new HeadTable(store, bounds.cachedHeads());
     this.removals = new EventRemovals(store);
     this.gaps = new GapTable(store);
-    this.events = new EventTable(store, counters, heads, topics, removals, bounds.emptyHeads());
+    this.events =
+        new EventTable(
+            store, counters, heads, topics, removals, bounds.emptyHeads(), this::beforeOwnerEnds);
     this.uploads = new UploadTable(store, counters);
     this.snapshots = new EntitySnapshotTable(store, uploads);
     this.states = new StateTable(store, counters, topics);
@@ -188,12 +190,19 @@ final class JournalChanges {
 
   private OperationResult open(long bootId, JournalOperation.Open open) {
     EntityHead head = heads.get(open.persistenceId());
-    if (isVersion3
-        && head.owner != bootId
-        && !formerOwners.tryReplace(head, bootId, open.count())) {
-      return WriteFences.fenced(head);
+    if (isVersion3 && head.owner != bootId) {
+      if (formerOwners.mayBeLateCopy(bootId, open.count())) {
+        return WriteFences.fenced(head);
+      }
+      formerOwners.add(head);
     }
     return events.open(bootId, head, open, isVersion2 ? migration.generation() : -1);
+  }
+
+  private void beforeOwnerEnds(EntityHead head) {
+    if (isVersion3) {
+      formerOwners.add(head);
+    }
   }
 
   private OperationResult append(
@@ -206,7 +215,10 @@ final class JournalChanges {
       return OperationResult.FULL;
     }
     if (isVersion2 && !write.asOwner()) {
+      beforeOwnerEnds(head);
       head.disown(); // fencing is off; an earlier owner would block this writer's snapshots
+    } else if (isVersion3 && head.openCount != 0) {
+      head.openGeneration = migration.generation(); // after an export, the events are still here
     }
     events.append(batch.bootId(), head, write);
     return OperationResult.DONE;

@@ -239,7 +239,7 @@ class JournalMachineModelTest {
           assertThat(result).isEqualTo(withClock(model.put(batch.bootId(), put)));
         } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
           if (isVersion2() && !deletion.asOwner() && deletion.to() == 0) {
-            model.disown(deletion.persistenceId());
+            model.disown(deletion.persistenceId(), versionAt(log.size() - 1));
           }
           if (model.mayDelete(batch.bootId(), deletion)) {
             deleted(deletion.persistenceId(), deletion.to(), result);

@@ -53,9 +53,8 @@ final class JournalModel {
     if (version >= 3 && (owner == null || owner.bootId != bootId)) {
       if (open.count() <= lostAt.getOrDefault(bootId, 0L)) {
         return new OperationResult(Code.FENCED, highest(id));
-      } else if (owner != null) {
-        lostAt.merge(owner.bootId, owner.count, Math::max);
       }
+      disown(id, version);
     }
     if (owner == null || owner.bootId != bootId || owner.count < open.count()) {
       owners.put(id, new Request(bootId, open.count()));
@@ -65,7 +64,7 @@ final class JournalModel {
       if (emptyOpens.size() > MachineUnderTest.EMPTY_HEADS) {
         String oldest = emptyOpens.remove();
         if (highest(oldest) == 0 && !emptyOpens.contains(oldest)) {
-          owners.remove(oldest);
+          disown(oldest, version);
         }
       }
     }
@@ -95,8 +94,11 @@ final class JournalModel {
     return OperationResult.DONE;
   }
 
-  void disown(String id) {
-    owners.remove(id);
+  void disown(String id, int version) {
+    Request owner = owners.remove(id);
+    if (owner != null && version >= 3) {
+      lostAt.merge(owner.bootId, owner.count, Math::max);
+    }
   }
 
   boolean mayDelete(long bootId, JournalOperation.DeleteEvents deletion) {
