@@ -16,16 +16,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasSetFields whether the accessor has set any field of the instance
  */
-record AccessorTrial(boolean hasFailed, boolean hasSetFields, @Nullable Object returned) {
+record AccessorTrial(
+    Object instance, boolean hasFailed, boolean hasSetFields, @Nullable Object returned) {
   static AccessorTrial of(Class<?> type, Method accessor) {
     Object instance = new ObjenesisStd(false).newInstance(type);
     List<@Nullable Object> before = valuesOf(instance);
     try {
       Object returned = accessor.invoke(instance);
-      return new AccessorTrial(false, !before.equals(valuesOf(instance)), returned);
+      return new AccessorTrial(instance, false, !before.equals(valuesOf(instance)), returned);
     } catch (ReflectiveOperationException failed) {
       UserCode.rethrowIfFatal(Objects.requireNonNullElse(failed.getCause(), failed));
-      return new AccessorTrial(true, false, null);
+      return new AccessorTrial(instance, true, false, null);
     }
   }
 

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   /**
    * @param isLazy whether the field's getter computes it on demand, so that members ignore it
-   * @param ifNull the default that the getter returns for null. Jackson stores that default, so a
-   *     member that has read a snapshot of an earlier release has it in the field
+   * @param ifNull the default that the getter assigns or returns for null. Jackson stores that
+   *     default, so a member that has read a snapshot of an earlier release has it in the field
    */
   record Named(Field field, long name, boolean isLazy, @Nullable Object ifNull) {}
 
@@ -90,17 +90,14 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
 
   private static Named named(Class<?> type, Field field, long name) {
     Method getter = getterOf(field);
-    if (getter == null) {
-      return new Named(field, name, false, null);
+    boolean isLazy = getter != null && FieldWrites.isCache(type, field, getter);
+    if (getter == null || isLazy || field.getType().isPrimitive()) {
+      return new Named(field, name, isLazy, null);
     }
     AccessorTrial trial = AccessorTrial.of(type, getter);
-    // A getter that only creates its collection has computed nothing.
-    boolean createsEmpty = AccessorTrial.isEmptyCollection(trial.returned());
-    return new Named(
-        field,
-        name,
-        !createsEmpty && FieldWrites.canAssign(getter, field),
-        field.getType().isInstance(trial.returned()) ? trial.returned() : null);
+    Object assigned = ValueClass.read(field, trial.instance());
+    Object ifNull = assigned != null ? assigned : trial.returned();
+    return new Named(field, name, false, field.getType().isInstance(ifNull) ? ifNull : null);
   }
 
   /** Returns the field if members compare it. */
@@ -165,7 +162,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
 
   /** Finds {@code getTotal} for a variable field such as {@code total} or {@code cachedTotal}. */
   private static @Nullable Method getterOf(Field field) {
-    if (is(Modifier.FINAL, field) || field.getType().isPrimitive()) {
+    if (is(Modifier.FINAL, field)) {
       return null;
     }
     String plain = field.getName().replaceAll("(?i)cached?|lazy|_", "");
@@ -223,7 +220,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         .map(use -> use.equals("SIMPLE_NAME") ? type.getSimpleName() : name);
   }
 
-  private static Stream<Class<?>> withSupertypes(Class<?> type) {
+  static Stream<Class<?>> withSupertypes(Class<?> type) {
     return Stream.concat(
         Stream.of(type),
         Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
