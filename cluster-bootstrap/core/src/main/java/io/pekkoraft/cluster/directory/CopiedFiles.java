@@ -121,7 +121,7 @@ final class CopiedFiles {
     };
   }
 
-  /** Ends the doubt about a group whose files are deleted. Blocks. */
+  /** Ends the doubt about a group whose files are deleted or set aside. Blocks. */
   void forget(String group) {
     if (doubted.remove(group)) {
       store();

@@ -341,7 +341,11 @@ public final class DataDirectory implements AutoCloseable {
     }
     incarnations.put(name, anotherIncarnation());
     unwritten.add(name);
-    return openGroup(name);
+    GroupDirectory successor = openGroup(name);
+    if (copied != null) {
+      copied.forget(name); // a new member has promised nothing that a copy could lack
+    }
+    return successor;
   }
 
   /** Returns the directory of the store for a group of the replicated journal. */

@@ -2,6 +2,7 @@ package io.pekkoraft.cluster.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
@@ -9,6 +10,7 @@ import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +52,31 @@ class CopiedFilesTest {
     assertThat(run("cp -a copy/. data")).isFalse();
 
     assertThat(run("true")).isTrue();
+  }
+
+  @Test
+  void a_new_member_inherits_no_doubt_from_the_copy_that_it_replaces() throws IOException {
+    try (DataDirectory original = open("original")) {
+      original.group("replaced").markStarted();
+      original.group("kept").markStarted();
+    }
+    shell("cp -a original copy");
+
+    try (DataDirectory copy = open("copy")) {
+      assertThat(copy.origin("replaced", Runnable::run).isCopy()).isTrue();
+      copy.replaceMember("replaced");
+      assertThat(copy.origin("replaced", Runnable::run).isCopy()).isFalse();
+    }
+
+    try (DataDirectory restarted = open("copy")) {
+      assertThat(restarted.origin("replaced", Runnable::run).isCopy()).isFalse();
+      assertThat(restarted.origin("kept", Runnable::run).isCopy()).isTrue();
+    }
+  }
+
+  private DataDirectory open(String name) {
+    var claim = new Ownership.Claim("demo", NodeId.of("a"), false, false);
+    return DataDirectory.open(provider, temp.resolve(name), claim, new Random(1)::nextLong);
   }
 
   @Test
