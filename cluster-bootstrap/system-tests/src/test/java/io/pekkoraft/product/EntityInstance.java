@@ -184,7 +184,10 @@ final class EntityInstance {
     boolean hasTimedOut = run.now() - stepBegan > timeout.toNanos() * 8 / 10;
     run.story.reached(hasTimedOut ? Situation.ENTITY_TIMED_OUT : Situation.ENTITY_REFUSED);
     // A client learns of a replaced journal only through a request, so its first entities may fail.
-    boolean mayBeOutdated = history.era() > 0 && process.node.kind == Node.Kind.CLIENT;
+    // With placement, a member is a client of the partitions that it does not have.
+    boolean mayBeOutdated =
+        (history.era() > 0 && process.node.kind == Node.Kind.CLIENT)
+            || (recovery == null && process.startedBesideSecondPartitions);
     run.require(
         hasTimedOut || kind.isContested || mayBeOutdated || (recovery != null && full.hasRefused()),
         Invariant.ENTITY_SURVIVES,

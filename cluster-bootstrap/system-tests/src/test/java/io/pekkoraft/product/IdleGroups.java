@@ -210,7 +210,9 @@ final class IdleGroups {
     return asleep.getOrDefault(node, Set.of()).contains(one.group.id);
   }
 
-  /** A group with a running timer is not idle yet, so its limit begins when the timer fires. */
+  /**
+   * A group with a running timer is not idle yet, so the wait may also take the time of a timer.
+   */
   private void awaitSleep() {
     List<Node> members = run.deployment.members();
     boolean hasTimers = !all().stream().allMatch(IdleWorkload::haveTimersFired);
