@@ -28,9 +28,9 @@ import java.util.regex.Pattern;
 
 /**
  * Reads from class files whether a field is a cache of its getter. It is one if the getter, or code
- * that the getter calls, can assign it. But it is data if that code only counts with it, or if it
- * holds an object and the code uses nothing but the field itself and constants. Such code can only
- * assign a default, an empty collection or a copy, and none of those changes the digest.
+ * that the getter calls, can assign it. But it is data if that code uses nothing but the field
+ * itself and constants, and either counts with it or assigns an object. That object can only be a
+ * default, an empty collection or a copy, and none of those changes the digest.
  *
  * <p>Setters do not matter. A cache may have one for Jackson, and a getter that computes the field
  * on one member makes that member differ, whoever else assigns the field. The files of the JDK are
@@ -56,6 +56,8 @@ final class FieldWrites {
 
   private final Set<String> visited = new HashSet<>();
 
+  private boolean isAssigned;
+
   /** Whether the field is assigned otherwise than by arithmetic on its own value. */
   private boolean isOverwritten;
 
@@ -79,8 +81,8 @@ final class FieldWrites {
   static boolean isCache(Class<?> type, Field field, Method getter) {
     FieldWrites writes = new FieldWrites(type, field);
     writes.follow(type.getName().replace('.', '/'), getter.getName(), "()");
-    return writes.isOverwritten
-        && (field.getType().isPrimitive() || writes.hasOtherInput || writes.escapes > 0);
+    return (writes.isAssigned && (writes.hasOtherInput || writes.escapes > 0))
+        || (writes.isOverwritten && field.getType().isPrimitive());
   }
 
   /**
@@ -127,6 +129,7 @@ final class FieldWrites {
                 && access.name().equalsString(field.getName()) -> {
           escapes--;
           hasRead = access.opcode() == Opcode.GETFIELD;
+          isAssigned |= access.opcode() == Opcode.PUTFIELD;
           isOverwritten |= access.opcode() == Opcode.PUTFIELD && !hasCounted;
           hasCounted &= hasRead;
         }

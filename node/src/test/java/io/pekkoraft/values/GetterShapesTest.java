@@ -136,6 +136,24 @@ class GetterShapesTest {
     assertIgnored(WithPrimitive::new, WithPrimitive::getTotal);
   }
 
+  static final class WithSum extends Prices {
+    private int total;
+
+    int getTotal() {
+      if (total == 0) {
+        for (int price : prices) {
+          total += price;
+        }
+      }
+      return total;
+    }
+  }
+
+  @Test
+  void a_primitive_field_in_which_its_getter_adds_up_other_fields_does_not_count() {
+    assertIgnored(WithSum::new, WithSum::getTotal);
+  }
+
   static final class WithNullCheck {
     @Nullable List<Integer> prices = List.of(3, 1, 2);
     private @Nullable List<Integer> sorted;
@@ -237,7 +255,6 @@ class GetterShapesTest {
   }
 
   static final class Counters {
-    int step = 2;
     private int nextId;
     private long nextEven;
 
@@ -246,7 +263,7 @@ class GetterShapesTest {
     }
 
     long getNextEven() {
-      nextEven = nextEven + step;
+      nextEven = nextEven + 2;
       return nextEven;
     }
   }
