@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * time. Requests beyond that go unwatched, and then nothing is claimed about them.
  *
  * <p>Most classes of commands are never refused, and their digests are wasted. So until its first
- * refusal, each class has a budget of its own, which is a tenth of that size.
+ * refusal, each class may use only a tenth of that time.
  */
 final class StateWatch {
   /** What a handler has done to the state. */
@@ -33,7 +33,9 @@ final class StateWatch {
 
   private final LongSupplier monotonicNanos;
   private final DigestBudget budget;
-  private final Map<Class<?>, DigestBudget> budgetsOfCommands = new HashMap<>();
+
+  /** The further limit of each class of commands, or null if one of the class has been refused. */
+  private final Map<Class<?>, @Nullable DigestBudget> shares = new HashMap<>();
 
   StateWatch(LongSupplier monotonicNanos) {
     this.monotonicNanos = monotonicNanos;
@@ -42,26 +44,28 @@ final class StateWatch {
 
   /** Returns the argument for {@link #after}. Takes a digest only if there is time for it. */
   @Nullable OfSameObject before(Object state) {
-    return digestIfDue(state, budget);
+    long now = monotonicNanos.getAsLong();
+    return budget.hasTimeAt(now) ? digest(state, null, now) : null;
   }
 
   /** Like {@link #before}, for a command of this class. */
   @Nullable OfSameObject beforeCommand(Class<?> command, Object state) {
-    DigestBudget payer = budgetsOfCommands.get(command);
-    if (payer == null) {
-      payer = new DigestBudget(200, monotonicNanos.getAsLong());
-      budgetsOfCommands.put(command, payer);
+    long now = monotonicNanos.getAsLong();
+    if (!shares.containsKey(command)) {
+      shares.put(command, new DigestBudget(200, now));
     }
-    return digestIfDue(state, payer);
+    DigestBudget share = shares.get(command);
+    boolean hasTime = budget.hasTimeAt(now) && (share == null || share.hasTimeAt(now));
+    return hasTime ? digest(state, share, now) : null;
   }
 
   /** Like {@link #before}, whether or not there is time. */
   @Nullable OfSameObject beforeAtAnyCost(Object state) {
-    return digest(state, budget, monotonicNanos.getAsLong());
+    return digest(state, null, monotonicNanos.getAsLong());
   }
 
   Verdict afterRefusal(Class<?> command, @Nullable OfSameObject before, Object state) {
-    budgetsOfCommands.put(command, budget);
+    shares.put(command, null);
     return after(before, state);
   }
 
@@ -79,17 +83,17 @@ final class StateWatch {
     return after.details() == before.details() ? Verdict.UNCHANGED : Verdict.CHANGED;
   }
 
-  private @Nullable OfSameObject digestIfDue(Object state, DigestBudget payer) {
-    long now = monotonicNanos.getAsLong();
-    return payer.hasTimeAt(now) ? digest(state, payer, now) : null;
-  }
-
-  private @Nullable OfSameObject digest(Object state, DigestBudget payer, long beganNanos) {
+  private @Nullable OfSameObject digest(
+      Object state, @Nullable DigestBudget share, long beganNanos) {
     // The application's own collections may throw, which must not stop the group.
     Optional<OfSameObject> digest =
         UserCode.call(
             () -> Optional.ofNullable(ValueDigest.ofSameObject(state)), thrown -> Optional.empty());
-    payer.spend(beganNanos, monotonicNanos.getAsLong() - beganNanos);
+    long nanos = monotonicNanos.getAsLong() - beganNanos;
+    budget.spend(beganNanos, nanos);
+    if (share != null) {
+      share.spend(beganNanos, nanos);
+    }
     return digest.orElse(null);
   }
 }

@@ -14,6 +14,7 @@ import java.util.TimeZone;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -72,7 +73,7 @@ final class StateWatchTest {
   }
 
   @Test
-  void commands_that_were_never_refused_take_a_tenth_of_the_time_and_none_from_other_commands() {
+  void commands_that_were_never_refused_take_a_tenth_of_the_time_and_leave_the_rest_to_others() {
     digestNanos = STEP_NANOS;
     assertThat(watch.afterRefusal(String.class, watch.beforeCommand(String.class, state), state))
         .isEqualTo(Verdict.UNCHANGED);
@@ -85,6 +86,18 @@ final class StateWatchTest {
       }
     }
     assertThat(watched).isBetween(500, 550);
+  }
+
+  @Test
+  void many_classes_of_commands_together_take_a_twentieth_of_the_time() {
+    digestNanos = STEP_NANOS;
+    List<Class<?>> classes =
+        Stream.<Class<?>>iterate(Long.class, Class::arrayType).limit(30).toList();
+    for (int i = 0; i < 100_000; i++) {
+      nowNanos += STEP_NANOS;
+      watch.beforeCommand(classes.get(i % classes.size()), state);
+    }
+    assertThat(spentNanos).isLessThan(5500 * STEP_NANOS);
   }
 
   @Test
