@@ -57,11 +57,6 @@ final class AppProcess {
 
   final HeldAtShutdown held;
 
-  /**
-   * Whether the process can have found a second group first; see {@link Node#hasSecondPartitions}.
-   */
-  final boolean startedBesideSecondPartitions;
-
   private final Run run;
   private final Machine machine;
   private final @Nullable RaftStructures structures;
@@ -84,8 +79,6 @@ final class AppProcess {
   /** Does what the application's {@code main} does. */
   AppProcess(Run run, Node node, ActorSystem<?> system) {
     this.run = run;
-    this.startedBesideSecondPartitions =
-        run.deployment.nodes.stream().anyMatch(other -> other.hasSecondPartitions);
     this.node = node;
     this.machine = node.machine;
     this.system = system;

@@ -44,8 +44,8 @@ final class Node {
   boolean isAway;
 
   /**
-   * Whether the node has formed its own, second copies of journal partitions since the last {@link
-   * Service} check. This is tracked only in runs with placement.
+   * Whether the node may have formed its own, second copies of journal partitions since the last
+   * {@link Service} check. This is tracked only in runs with placement.
    */
   boolean hasSecondPartitions;
 
