@@ -43,6 +43,7 @@ final class SingletonCounters {
   private volatile boolean hasStoppedItself;
   private long gaveUpNanos;
   private volatile long failingUntilNanos;
+  private volatile BackOffTime backOff = BackOffTime.NONE;
 
   SingletonCounters(String name, ActorSystem<?> system, LongSupplier nanoTime) {
     this.name = name;
@@ -61,6 +62,7 @@ final class SingletonCounters {
   void hosts(OptionalLong newToken) {
     token = newToken;
     kept = null;
+    backOff = BackOffTime.NONE;
     hasHosted = true;
   }
 
@@ -93,6 +95,11 @@ final class SingletonCounters {
     hasStoppedItself = true;
   }
 
+  /** Records that the instance begins or ceases to wait for a restart by its supervisor. */
+  void backsOff(boolean waits) {
+    backOff = backOff.changed(waits, nanoTime.getAsLong());
+  }
+
   /** Records that a refused token was given up. Only the host calls this. */
   void gaveUp() {
     long now = nanoTime.getAsLong();
@@ -103,14 +110,16 @@ final class SingletonCounters {
   }
 
   /**
-   * Returns true if no instance has been known for the given time, or new tokens keep being given
-   * up. An instance that has stopped itself may have finished its job, so it counts only when
-   * messages wait for it.
+   * Returns true if no instance has been known for the given time, the instance has waited so long
+   * for restarts, or new tokens keep being given up. An instance that has stopped itself may have
+   * finished its job, so it counts only when messages wait for it.
    */
   boolean worksNowhere(Duration patience) {
     long now = nanoTime.getAsLong();
     boolean isAbsent = actingAt.isEmpty() && now - absentSinceNanos > patience.toNanos();
-    return (isAbsent && !(hasStoppedItself && isProxyEmpty())) || failingUntilNanos - now > 0;
+    return (isAbsent && !(hasStoppedItself && isProxyEmpty()))
+        || backOff.nanosAt(now) > patience.toNanos()
+        || failingUntilNanos - now > 0;
   }
 
   void paused(IntSupplier waiting) {

@@ -121,8 +121,9 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     watch =
         TokenWatch.watch(
             new FencingToken(token), () -> local.host().tell(new SingletonHost.Refused(token)));
-    queue =
-        InstanceActor.start(context, singleton, watch.behaviorOf(singleton), token, mayAct, local);
+    Behavior<Object> behavior =
+        Behaviors.intercept(() -> new BackOffWatch(local.counters()), watch.behaviorOf(singleton));
+    queue = InstanceActor.start(context, singleton, behavior, token, mayAct, local);
     instance = Adapter.toTyped(queue.instance());
     local.proxy().tell(new SingletonProxy.Started(token, queue));
     context.watch(instance);
