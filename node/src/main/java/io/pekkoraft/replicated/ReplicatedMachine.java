@@ -13,7 +13,6 @@ import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
-import io.pekkoraft.replicated.StateWatch.Verdict;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.values.ValueDigest.OfSameObject;
 import java.io.DataInputStream;
@@ -410,7 +409,7 @@ final class ReplicatedMachine<S>
   }
 
   private void requireUnchanged(@Nullable OfSameObject before, Class<?> query) {
-    if (watch.after(before, state) == Verdict.CHANGED) {
+    if (watch.hasQueryChanged(before, state)) {
       changingQueries.add(query);
       queryFinding = changedBy(query);
       ChangedByQueryException changed = new ChangedByQueryException(queryFinding);

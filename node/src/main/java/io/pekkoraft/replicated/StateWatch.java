@@ -69,11 +69,22 @@ final class StateWatch {
     return after(before, state);
   }
 
-  Verdict after(@Nullable OfSameObject before, Object state) {
+  /** A query runs on one member only, so it must not even fill a field that members compare. */
+  boolean hasQueryChanged(@Nullable OfSameObject before, Object state) {
     if (before == null) {
-      return Verdict.UNKNOWN;
+      return false;
     }
     OfSameObject after = beforeAtAnyCost(state);
+    return after == null
+        || after.compared() != before.compared()
+        || verdict(before, after) == Verdict.CHANGED;
+  }
+
+  Verdict after(@Nullable OfSameObject before, Object state) {
+    return before == null ? Verdict.UNKNOWN : verdict(before, beforeAtAnyCost(state));
+  }
+
+  private static Verdict verdict(OfSameObject before, @Nullable OfSameObject after) {
     if (after == null || after.content() != before.content()) {
       return Verdict.CHANGED;
     }

@@ -28,11 +28,15 @@ import org.jspecify.annotations.Nullable;
  */
 record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   /**
-   * @param isLazy whether the field's getter computes it on demand, so that members ignore it
+   * @param isLazy whether a getter computes the field on demand, so that members ignore it
    * @param ifNull the default that the getter assigns or returns for null. Jackson stores that
    *     default, so a member that has read a snapshot of an earlier release has it in the field
    */
-  record Named(Field field, long name, boolean isLazy, @Nullable Object ifNull) {}
+  record Named(Field field, long name, boolean isLazy, @Nullable Object ifNull) {
+    boolean hasDefaultContent() {
+      return ifNull != null && !AccessorTrial.isEmptyCollection(ifNull);
+    }
+  }
 
   private static final String JACKSON = "com.fasterxml.jackson.annotation.";
 
@@ -68,6 +72,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         kind.hasEquals() && kind.fields().stream().anyMatch(one -> is(Modifier.FINAL, one));
     List<Named> fields = new ArrayList<>();
     List<Field> caches = new ArrayList<>();
+    List<Method> assigning = kind.isMutable() ? assigningGetters(type) : List.of();
     for (Field field : kind.fields()) {
       String name = property(places(field)).orElse(field.getName());
       if (is(Modifier.TRANSIENT, field) || isIgnored(type, field, name)) {
@@ -78,7 +83,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         caches.add(field);
       }
       if (!mayBeCache || isExposed(field) || hasPlainAccessor(type, field)) {
-        fields.add(named(type, field, ValueDigest.ofText(inAnyStyle(name))));
+        fields.add(named(type, field, ValueDigest.ofText(inAnyStyle(name)), assigning));
       }
     }
     String own = fields.isEmpty() && !type.isSynthetic() ? type.getSimpleName() : "";
@@ -88,9 +93,22 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         List.copyOf(caches));
   }
 
-  private static Named named(Class<?> type, Field field, long name) {
+  /** Returns the getters that Jackson calls for a snapshot, and that assign any field. */
+  private static List<Method> assigningGetters(Class<?> type) {
+    return Stream.of(type.getMethods())
+        .filter(one -> one.getParameterCount() == 0 && !Modifier.isStatic(one.getModifiers()))
+        .filter(one -> one.getName().matches("(get|is)(?!And[A-Z])[A-Z].*"))
+        .filter(one -> !Boolean.TRUE.equals(valueOf(one, "JsonIgnore")))
+        .filter(one -> !one.getReturnType().isAssignableFrom(type)) // it may fill in a copy
+        .filter(one -> FieldWrites.assignsAnyField(type, one))
+        .toList();
+  }
+
+  private static Named named(Class<?> type, Field field, long name, List<Method> assigning) {
     Method getter = getterOf(field);
-    boolean isLazy = getter != null && FieldWrites.isCache(type, field, getter);
+    boolean isLazy =
+        Stream.concat(Stream.ofNullable(getter), assigning.stream())
+            .anyMatch(one -> FieldWrites.isCache(type, field, one));
     if (getter == null || isLazy || field.getType().isPrimitive()) {
       return new Named(field, name, isLazy, null);
     }
@@ -102,7 +120,12 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
 
   /** Returns the field if members compare it. */
   Optional<Named> compared(Field field) {
-    return fields.stream().filter(one -> one.field().equals(field) && !one.isLazy()).findFirst();
+    for (Named one : fields) {
+      if (one.field().equals(field) && !one.isLazy()) {
+        return Optional.of(one);
+      }
+    }
+    return Optional.empty();
   }
 
   /** A naming strategy of Jackson may store {@code ownerName} as {@code owner_name}. */

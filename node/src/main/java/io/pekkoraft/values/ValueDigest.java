@@ -71,6 +71,7 @@ public final class ValueDigest {
 
   private long filled;
   private long details;
+  private long compared;
 
   /**
    * The digests of one object, which may be compared only with earlier ones of that object.
@@ -79,8 +80,9 @@ public final class ValueDigest {
    *     the objects of unknown libraries
    * @param filled changes when a cache is filled, and whenever else a null gives way to a value
    * @param details covers the classes of all parts, and the parts that may be caches
+   * @param compared the number of filled fields that may be caches, but that members compare
    */
-  public record OfSameObject(long content, long filled, long details) {}
+  public record OfSameObject(long content, long filled, long details, long compared) {}
 
   /** An object whose fields are being hashed, and the objects that contain it. */
   private record Path(Object owner, @Nullable Path outer) {}
@@ -102,7 +104,9 @@ public final class ValueDigest {
     ValueDigest digest = new ValueDigest(MAX_PARTS);
     digest.isOfSameObject = true;
     long content = digest.digest(value);
-    return content == UNKNOWN ? null : new OfSameObject(content, digest.filled, digest.details);
+    return content == UNKNOWN
+        ? null
+        : new OfSameObject(content, digest.filled, digest.details, digest.compared);
   }
 
   /** Also hashes the name of the reply's class, which may be all that tells two replies apart. */
@@ -202,7 +206,14 @@ public final class ValueDigest {
   private void addDetailsOfFields(Object value, StoredNames names, Path path, int depth) {
     for (Field field : names.possibleCaches()) {
       parts++;
+      long comparedBefore = compared;
       long content = digest(ValueClass.read(field, value), path, depth);
+      StoredNames.Named named = names.compared(field).orElse(null);
+      if (named == null) {
+        compared = comparedBefore;
+      } else if (content != 0 && !named.hasDefaultContent()) {
+        compared++;
+      }
       if (field.getType().isPrimitive()) {
         filled += content;
       } else {

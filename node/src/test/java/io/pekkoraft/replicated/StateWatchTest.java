@@ -3,6 +3,7 @@ package io.pekkoraft.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.replicated.StateWatch.Verdict;
+import io.pekkoraft.values.ValueDigest;
 import java.math.BigDecimal;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -192,6 +193,82 @@ final class StateWatchTest {
                 verdict(new AtomicLongArray(1), it -> it.set(0, 1)),
                 verdict(new AtomicReference<String>(), it -> it.set("lazy"))))
         .containsOnly(Verdict.FILLED);
+  }
+
+  /** Has caches and defaults of every kind, in a class where each of them may be filled. */
+  private static final class Catalog {
+    final List<String> names = List.of("pen", "ink");
+    @Nullable List<String> sorted;
+    private @Nullable Account hidden;
+    private @Nullable List<Account> owners;
+    private @Nullable List<String> offers;
+    private @Nullable String currency;
+
+    void sort() {
+      sorted = names.stream().sorted().toList();
+    }
+
+    void prepare() {
+      hidden = new Account();
+    }
+
+    List<Account> getOwners() {
+      if (owners == null) {
+        owners = names.stream().map(any -> new Account()).toList();
+      }
+      return owners;
+    }
+
+    List<String> getOffers() {
+      if (offers == null) {
+        offers = new ArrayList<>();
+      }
+      return offers;
+    }
+
+    String getCurrency() {
+      if (currency == null) {
+        currency = "EUR";
+      }
+      return currency;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Catalog catalog && names.equals(catalog.names);
+    }
+
+    @Override
+    public int hashCode() {
+      return names.hashCode();
+    }
+
+    @Override
+    public String toString() {
+      return names + " " + sorted + " " + hidden;
+    }
+  }
+
+  @Test
+  void a_query_may_fill_exactly_those_fields_that_members_do_not_compare() {
+    List<Consumer<Catalog>> queries =
+        List.of(
+            Catalog::sort,
+            catalog -> catalog.getOffers().add("pen"),
+            Catalog::prepare,
+            Catalog::getOwners,
+            Catalog::getOffers,
+            Catalog::getCurrency);
+    List<Boolean> changes = new ArrayList<>();
+    for (Consumer<Catalog> query : queries) {
+      Catalog catalog = new Catalog();
+      var before = watch.before(catalog);
+      query.accept(catalog);
+      changes.add(watch.hasQueryChanged(before, catalog));
+      assertThat(ValueDigest.of(catalog) != ValueDigest.of(new Catalog()))
+          .isEqualTo(changes.getLast());
+    }
+    assertThat(changes).containsExactly(true, true, false, false, false, false);
   }
 
   @Test

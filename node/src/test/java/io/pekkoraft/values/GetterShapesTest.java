@@ -354,6 +354,38 @@ class GetterShapesTest {
     assertIgnored(WithOutsideHelp::new, WithOutsideHelp::getTotal);
   }
 
+  static final class WithOtherNames extends Prices {
+    private int total;
+    private boolean isStale = true;
+    private List<Integer> inbox = List.of(7);
+
+    public int getSum() {
+      if (isStale) {
+        total = sum();
+        isStale = false;
+      }
+      return total;
+    }
+
+    public List<Integer> getAndReplace() {
+      List<Integer> taken = inbox;
+      inbox = prices;
+      return taken;
+    }
+
+    public WithOtherNames getCopy() {
+      WithOtherNames copy = new WithOtherNames();
+      copy.inbox = inbox.stream().toList();
+      return copy;
+    }
+  }
+
+  @Test
+  void a_cache_and_its_flag_do_not_count_whatever_the_name_of_their_public_getter() {
+    assertIgnored(WithOtherNames::new, WithOtherNames::getSum);
+    assertCounts(WithOtherNames::new, WithOtherNames::getAndReplace);
+  }
+
   static final class WithDefaults {
     private @Nullable String currency;
     private int limit;
