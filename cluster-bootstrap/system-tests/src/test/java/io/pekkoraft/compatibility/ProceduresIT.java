@@ -72,7 +72,11 @@ class ProceduresIT {
   }
 
   @Test
-  void an_upgrade_of_all_members_can_be_rolled_back() throws Exception {
+  void an_upgrade_of_all_members_that_holds_the_journals_version_back_can_be_rolled_back()
+      throws Exception {
+    String held = "pekko-raft.without-features = [journal-3]";
+    assertThat(Page.of("docs/operations/upgrade.md").text()).contains(held);
+    Files.writeString(directory.resolve("application.conf"), APPLICATION + held);
     String old = ReleaseBuild.build(Release.newest(), directory.resolve("release"));
     start(old, "abc", "abc");
     add("1", "1");
