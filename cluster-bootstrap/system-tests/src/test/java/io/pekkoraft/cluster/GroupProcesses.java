@@ -33,6 +33,10 @@ final class GroupProcesses implements AutoCloseable {
   /** How the groups are formed, and what they do when they are idle. */
   enum Kind {
     AWAKE("pekko-raft.sleep.after = off, pekko-raft.direct-completion = on"),
+
+    /** The heartbeats of a thousand groups at the default rate leave two cores no time to spare. */
+    AWAKE_AT_HALF_RATE(
+        AWAKE.settings + ", pekko-raft { heartbeat-interval = 100 ms, election-timeout = 1 s }"),
     DEFAULT(""),
     SLEEPING("pekko-raft.sleep.after = 500 ms, pekko-raft.direct-completion = on"),
 

@@ -69,7 +69,7 @@ class ManyGroupsIT {
 
   @Test
   void awake_groups_elect_new_leaders_after_a_kill_and_confirm_writes() throws Exception {
-    writeToAllAfterKill(Kind.AWAKE);
+    writeToAllAfterKill(Kind.AWAKE_AT_HALF_RATE);
   }
 
   @Test
