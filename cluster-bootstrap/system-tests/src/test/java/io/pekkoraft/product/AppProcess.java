@@ -8,6 +8,8 @@ import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.replicated.ReplicatedValue;
 import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.structures.RaftStructures;
@@ -145,7 +147,12 @@ final class AppProcess {
   private ReplicatedValueRef<Long, Chain> startReplicated() {
     ReplicatedValue<Long, Chain> definition = ReplicatedWorkload.definition(run);
     PekkoRaft raft = PekkoRaft.get(system);
-    return node.kind == Node.Kind.CLIENT ? raft.connect(definition) : raft.start(definition);
+    boolean isClient = node.kind == Node.Kind.CLIENT;
+    if (!ReplicatedWorkload.hasChangingQuery(run)) {
+      return isClient ? raft.connect(definition) : raft.start(definition);
+    }
+    Replicated<Chain> faulty = ReplicatedWorkload.withChangingQuery(run, definition);
+    return ReplicatedInternals.valueRef(isClient ? raft.connect(faulty) : raft.start(faulty));
   }
 
   ReplicatedValueRef<Long, Chain> replicated() {

@@ -1,5 +1,6 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.replicated.Query;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,9 +24,12 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled, List<Boolean> slips)
   static final String CONFIG =
       """
       pekko.actor.serializers.chain = "%s"
-      pekko.actor.serialization-bindings { "%s" = chain }
+      pekko.actor.serialization-bindings { "%s" = chain, "%s" = chain }
       """
-          .formatted(Serializer.class.getName(), Chain.class.getName());
+          .formatted(Serializer.class.getName(), Chain.class.getName(), Mark.class.getName());
+
+  /** A query whose handler wrongly changes the marks. */
+  record Mark() implements Query<Long> {}
 
   static Chain of(long hash) {
     return new Chain(hash, new HashSet<>(), false, new ArrayList<>());
@@ -57,6 +61,9 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled, List<Boolean> slips)
 
     @Override
     public byte[] toBinary(Object chain) {
+      if (chain instanceof Mark) {
+        return new byte[0];
+      }
       if (((Chain) chain).isSpoiled()) {
         throw new IllegalArgumentException(ERROR);
       }
@@ -68,6 +75,9 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled, List<Boolean> slips)
 
     @Override
     public Object fromBinary(byte[] bytes, String manifest) {
+      if (bytes.length == 0) {
+        return new Mark();
+      }
       Chain written = of(ByteBuffer.wrap(bytes).getLong()).marked(bytes[Long.BYTES]);
       return new Chain(
           written.hash(),

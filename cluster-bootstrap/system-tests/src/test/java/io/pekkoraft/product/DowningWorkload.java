@@ -176,7 +176,20 @@ final class DowningWorkload implements Workload {
           () -> expulsion.node() + " still works");
       if (expulsion.cause() == Expulsion.Cause.DOWNED) {
         run.story.reached(Situation.NODE_DOWNED);
+      } else if (expulsion.cause() == Expulsion.Cause.SILENT) {
+        requireStoppedBehindResets(instances.get(expulsion.node()));
       }
+    }
+  }
+
+  /** A pause is not enough, because only a stop ends the streams of entities and singletons. */
+  private void requireStoppedBehindResets(@Nullable Instance own) {
+    if (own != null && own.process.isAlive() && run.behindResets.contains(own.process.node)) {
+      run.story.reached(Situation.EXPELLED_FOR_RESETS);
+      run.require(
+          !own.is(State.RUNNING) && !own.is(State.PAUSED),
+          Invariant.EXPELLED_NEVER_RUNS,
+          () -> own.node.self() + " has not stopped its work");
     }
   }
 }

@@ -6,14 +6,19 @@ import io.pekkoraft.api.WaitingEffects;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /**
  * Proposes commands that start timers or request effects. Each confirmed effect must be delivered,
- * although others always fail or never end. An operator gives those up after a while.
+ * although others always fail or never end. An operator gives those up after a while. In some runs,
+ * one command during a fault finds the table of timers full.
  */
 final class EffectWorkload implements Workload {
   private final Run run;
   private final List<Owed> owed = new ArrayList<>();
+
+  /** The number of commands during faults before the one that overfills the table. */
+  private long untilFullTable;
 
   private record Owed(Era era, LedgerCommand command) {}
 
@@ -28,6 +33,8 @@ final class EffectWorkload implements Workload {
 
   EffectWorkload(Run run) {
     this.run = run;
+    SplittableRandom random = run.mix.stream("full table");
+    untilFullTable = random.nextInt(8) == 0 ? random.nextInt(50) : Long.MAX_VALUE;
   }
 
   @Override
@@ -51,7 +58,7 @@ final class EffectWorkload implements Workload {
     Era era = run.history.era();
     boolean isEffect = run.chance(0.5);
     LedgerCommand command =
-        run.history.newCommand(isEffect ? LedgerCommand.Kind.EFFECT : LedgerCommand.Kind.TIMER, 0);
+        run.history.newCommand(isEffect ? LedgerCommand.Kind.EFFECT : kindOfTimer(), 0);
     run.history.propose(
         process,
         command,
@@ -62,6 +69,12 @@ final class EffectWorkload implements Workload {
             owed.add(new Owed(era, command));
           }
         });
+  }
+
+  private LedgerCommand.Kind kindOfTimer() {
+    return run.isFaultPhase && untilFullTable-- == 0
+        ? LedgerCommand.Kind.TOO_MANY_TIMERS
+        : LedgerCommand.Kind.TIMER;
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 class Ledger implements StateMachine {
   private static final int HOPELESS_EVERY = 29;
   private static final int HOPELESS_EFFECTS = 70;
+  private static final int MAX_TIMERS = 100_000;
 
   State state = State.EMPTY;
 
@@ -84,6 +86,7 @@ class Ledger implements StateMachine {
       case ENDLESS_TIMER ->
           context.startTimer(Long.MAX_VALUE + "/" + command.id(), ChronoUnit.FOREVER.getDuration());
       case EFFECT -> requestEffects(context, command.id(), bytes);
+      case TOO_MANY_TIMERS -> overfillTimers(context);
       case POISON -> run.throwNow();
       case UNREADABLE -> {
         // A replay with a newer codec would apply the command, so it must not count as failed.
@@ -165,6 +168,13 @@ class Ledger implements StateMachine {
         passed >= timer.toNanos() * 9 / 10,
         Invariant.NOT_EARLY,
         () -> "a timer of " + timer + " fired at " + node + " after " + Duration.ofNanos(passed));
+  }
+
+  /** Lets the exception of the full table escape, so that the member has to roll back. */
+  private void overfillTimers(CommandContext context) {
+    IntStream.rangeClosed(0, MAX_TIMERS).forEach(one -> context.startTimer("t" + one, timer));
+    IntStream.rangeClosed(0, MAX_TIMERS).forEach(one -> context.cancelTimer("t" + one));
+    run.story.reached(Situation.TABLE_LIMITS_LIFTED);
   }
 
   /** Now and then puts more hopeless effects before the real one than can run at once. */

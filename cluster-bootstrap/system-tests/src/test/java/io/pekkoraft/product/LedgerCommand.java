@@ -18,7 +18,9 @@ record LedgerCommand(long id, Kind kind, long sentNanos, int padding) {
     /** Makes the state machine throw. */
     POISON,
     /** A command that only the codec of a later release can decode. */
-    UNREADABLE
+    UNREADABLE,
+    /** Starts more timers than their table has room for, and cancels them. */
+    TOO_MANY_TIMERS
   }
 
   @SuppressWarnings("EnumOrdinal") // never stored beyond a run

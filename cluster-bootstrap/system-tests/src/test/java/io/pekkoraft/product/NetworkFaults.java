@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class NetworkFaults {
   static final List<Fault> ALL =
       List.of(
-          new Fault("isolation", NetworkFaults::isolate),
+          new Fault("isolation", NetworkFaults::isolateByFirewall),
           new Fault("cut from the members but not the clients", NetworkFaults::cutFromMembers),
           new Fault("one-way cut", NetworkFaults::cutOneWay),
           new Fault("late messages", NetworkFaults::delay),
@@ -20,6 +20,27 @@ final class NetworkFaults {
 
   static Runnable isolate(Run run, Node victim) {
     return cut(run, victim, run.deployment.nodes);
+  }
+
+  /** In half of the runs with node leases, the victim's address answers with resets. */
+  private static Runnable isolateByFirewall(Run run, Node victim) {
+    Runnable heal = isolate(run, victim);
+    if (!run.mix.workloads.contains(DowningWorkload.KIND)
+        || run.mix.stream("resets").nextBoolean()) {
+      return heal;
+    }
+    Network network = run.world.network();
+    network.refuse(victim.machine, true);
+    run.behindResets.add(victim);
+    for (Node other : run.deployment.nodes) {
+      network.breakConnections(other.machine.name(), victim.machine.name());
+    }
+    run.elapse(2_000); // so that the node can be expelled for it
+    return () -> {
+      network.refuse(victim.machine, false);
+      run.behindResets.remove(victim);
+      heal.run();
+    };
   }
 
   private static Runnable cutFromMembers(Run run, Node victim) {

@@ -6,6 +6,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedValue;
 import io.pekkoraft.replicated.ReplicatedValueRef;
+import io.pekkoraft.replicated.WithQuery;
 import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -27,12 +28,14 @@ import java.util.function.Function;
  * only in its runs, must clear the report after the repair, and never report diverging results.
  *
  * <p>Some commands are refused, half of them after a change in place. Only the other half may be
- * reported as refused and not done.
+ * reported as refused and not done. In a third of the runs, a query changes the state during
+ * faults, and no command or reply may see that change.
  */
 final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";
   private static final String KEYED = "a typed command with a key";
   private static final String READ = "a typed read";
+  private static final String CHANGING_QUERY = "a query that changes the state";
   private static final String UNWRITABLE = "no snapshot can be written";
   private static final String REFUSED = "a typed command that is refused";
   private static final String REFUSAL = "refused on purpose";
@@ -75,12 +78,29 @@ final class ReplicatedWorkload implements Workload {
           run.require(
               !chain.hasLostItsOrder(),
               Invariant.TRUE_ANSWERS,
-              () -> "a snapshot has changed the state before typed command " + command);
+              () -> "a snapshot or query has changed the state before typed command " + command);
           Chain next = Chain.of(hash);
           if (!run.spoilingCommands.contains(command)) {
             return next;
           }
           return isLossy ? next.marked(command % 3 == 0 ? 2 : 1) : next.spoiled();
+        });
+  }
+
+  static boolean hasChangingQuery(Run run) {
+    return run.mix.stream("changing query").nextInt(3) == 0;
+  }
+
+  static Replicated<Chain> withChangingQuery(Run run, ReplicatedValue<Long, Chain> definition) {
+    return new WithQuery<>(
+        definition,
+        Chain.Mark.class,
+        (chain, mark) -> {
+          run.story.reached(Situation.QUERY_CHANGED_THE_STATE);
+          if (!chain.marks().addAll(List.of(2L, 1L))) { // a snapshot could hold these
+            chain.marks().clear();
+          }
+          return chain.hash();
         });
   }
 
@@ -95,6 +115,9 @@ final class ReplicatedWorkload implements Workload {
     process.every(600, () -> askOnce(process, begin(), newCommand(), 1));
     process.every(250, () -> read(process));
     process.every(3_000, () -> askInVain(process));
+    if (hasChangingQuery(run)) {
+      process.every(2_000, () -> changeByQuery(process));
+    }
     if (process.node.kind != Node.Kind.CLIENT) {
       process.every(
           1_000, () -> process.then(process.replicated().member().status(), this::checkReports));
@@ -214,6 +237,25 @@ final class ReplicatedWorkload implements Workload {
                 !failure.mayBeDone(),
                 Invariant.TRUE_ANSWERS,
                 () -> "a read ended with " + failure));
+  }
+
+  private void changeByQuery(AppProcess process) {
+    if (run.isFaultPhase) {
+      Duration timeout = Duration.ofSeconds(3);
+      CompletionStage<Boolean> isAnswered =
+          process
+              .replicated()
+              .withTimeout(timeout)
+              .read(new Chain.Mark())
+              .handle((hash, thrown) -> thrown == null);
+      process.request(
+          CHANGING_QUERY,
+          timeout,
+          isAnswered,
+          answered ->
+              run.require(
+                  !answered, Invariant.TRUE_ANSWERS, () -> CHANGING_QUERY + " is unnoticed"));
+    }
   }
 
   private void replied(AppProcess process, String kind, Start start, long command, State state) {

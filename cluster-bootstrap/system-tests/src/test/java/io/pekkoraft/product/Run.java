@@ -47,6 +47,9 @@ final class Run {
    */
   final List<Runnable> checksAtRest = new ArrayList<>();
 
+  /** The nodes that are cut off, and whose addresses answer with resets as if they had crashed. */
+  final Set<Node> behindResets = new HashSet<>();
+
   /** The ids of the commands of {@link ReplicatedWorkload} that make its state unserializable. */
   final Set<Long> spoilingCommands = new HashSet<>();
 

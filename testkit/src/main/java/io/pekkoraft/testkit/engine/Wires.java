@@ -32,6 +32,11 @@ public final class Wires implements Connections {
     /** Returns whether the link to the given machine is cut. */
     boolean isCut(Host to);
 
+    /** Returns whether a firewall answers the connections to this machine with resets. */
+    default boolean isRefusing() {
+      return false;
+    }
+
     /** Returns whether a running process also listens on this port, as Artery does. */
     default boolean hasOtherListener(int port) {
       return false;
@@ -102,10 +107,10 @@ public final class Wires implements Connections {
   }
 
   private void arrive(Wire near, Host host, int to) {
-    if (owner.host().isCut(host) || host.isCut(owner.host())) {
+    if (!host.isRefusing() && (owner.host().isCut(host) || host.isCut(owner.host()))) {
       return;
     }
-    Wires there = host.wires();
+    Wires there = host.isRefusing() ? null : host.wires();
     if (there != null && host.hasOtherListener(to)) {
       near.hear(Connection.Listener::opened);
       return;

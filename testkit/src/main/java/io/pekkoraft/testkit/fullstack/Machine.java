@@ -110,6 +110,11 @@ public final class Machine {
     }
 
     @Override
+    public boolean isRefusing() {
+      return world.network().isRefusing(Machine.this);
+    }
+
+    @Override
     public boolean hasOtherListener(int port) {
       return port == PORT;
     }

@@ -48,6 +48,7 @@ public final class Network {
   private final VirtualTime time;
   private final SplittableRandom random;
   private final Set<String> cuts = new HashSet<>();
+  private final Set<Machine> refusing = new HashSet<>();
   private final Map<String, Long> lastArrival = new HashMap<>();
   private final List<Flight> held = new ArrayList<>();
   private final List<Consumer<Flight>> listeners = new ArrayList<>();
@@ -139,6 +140,16 @@ public final class Network {
     return cuts.contains(link(from, to));
   }
 
+  /** Sets whether new connections to a machine get resets, as behind some firewalls. */
+  @InternalApi
+  public void refuse(Machine at, boolean refuses) {
+    boolean unused = refuses ? refusing.add(at) : refusing.remove(at);
+  }
+
+  boolean isRefusing(Machine at) {
+    return refusing.contains(at);
+  }
+
   /** Undoes {@link #cut}. */
   public void heal(String from, String to) {
     cuts.remove(link(world.machine(from), world.machine(to)));
@@ -151,6 +162,7 @@ public final class Network {
    */
   public void healAll() {
     cuts.clear();
+    refusing.clear();
     delays.clear();
     world.fault("network", "heal all");
   }
