@@ -137,9 +137,12 @@ public final class BackedUpGroups {
       directory.replace(fresh -> write(node, cluster, fresh, List.of(), random, time));
       return;
     }
-    if (DirectoryRewrite.isEmpty(path) || DirectoryRewrite.isUnfinished(path)) {
-      write(node, cluster, path, List.of(), random, time); // in place, as it may be a mount point
+    if (DirectoryRewrite.isEmpty(path)) { // written in place, because it may be a mount point
+      write(node, cluster, path, List.of(), random, time);
       return;
+    }
+    if (DirectoryRewrite.isUnfinished(path)) {
+      throw DirectoryRewrite.leftOver(path);
     }
     if (!replaces) {
       throw OperatorException.refused(

@@ -153,15 +153,12 @@ public final class DirectoryRewrite {
    * Writes a new data directory, which is marked as unfinished until it is complete. Blocks. If the
    * thread is interrupted, the method removes what it has written, and fails.
    *
-   * @param into a directory that is empty, does not exist yet, or holds an interrupted attempt
+   * @param into a directory that is empty or does not exist yet
    */
   public static void write(
       Path into, String cluster, NodeId node, LongSupplier random, Content content)
       throws IOException {
     Path directory = LocalDirectory.requireUnambiguous(into);
-    if (isUnfinished(directory)) {
-      discard(directory);
-    }
     requireEmpty(directory);
     boolean isNew = Files.notExists(directory);
     try (DataDirectory data =
@@ -209,7 +206,7 @@ public final class DirectoryRewrite {
 
   private static IOException unfinished(Path into, String why, Exception cause) {
     return new IOException(
-        into + " is unfinished (" + why + "): fix that, and give the command again", cause);
+        into + " is unfinished (" + why + "): fix that, delete it and begin again", cause);
   }
 
   /**
@@ -219,7 +216,8 @@ public final class DirectoryRewrite {
     if (files.list().contains(MARK)) {
       throw DataDirectory.refuse(
           directory,
-          "is unfinished: bin/raft recover or restore was cut short. Give that command again");
+          "is unfinished: bin/raft recover or restore was cut short. Empty it, and give that"
+              + " command again");
     }
   }
 
@@ -236,10 +234,10 @@ public final class DirectoryRewrite {
   }
 
   /**
-   * @throws OperatorException if the directory holds anything but an interrupted attempt
+   * @throws OperatorException if the directory is not empty
    */
   public static void requireEmpty(Path directory) throws IOException {
-    if (!isEmpty(directory) && !isUnfinished(directory)) {
+    if (!isEmpty(directory)) {
       throw notEmpty(directory);
     }
   }
@@ -250,10 +248,12 @@ public final class DirectoryRewrite {
   }
 
   private static OperatorException notEmpty(Path directory) {
-    return OperatorException.configuration(directory + " is not empty: name a new directory");
+    return isUnfinished(directory)
+        ? leftOver(directory)
+        : OperatorException.configuration(directory + " is not empty: name a new directory");
   }
 
-  private static OperatorException leftOver(Path directory) {
+  public static OperatorException leftOver(Path directory) {
     return OperatorException.configuration(
         directory
             + " is unfinished. Unless another recover or restore is writing it, delete it and begin"

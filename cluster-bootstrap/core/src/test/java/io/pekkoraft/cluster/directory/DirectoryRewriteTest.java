@@ -43,24 +43,14 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void an_attempt_that_has_found_the_disk_full_can_be_repeated() throws IOException {
+  void the_error_for_a_full_disk_names_the_unfinished_directory() {
     DirectoryRewrite.Content full =
         (data, log) -> {
           throw new IOException("No space left on device");
         };
     assertThatThrownBy(() -> write(full))
-        .hasMessageContainingAll(target.toString(), "No space left", "the command again");
-    write(NO_GROUP);
-    assertThat(DirectoryRewrite.isUnfinished(target)).isFalse();
-  }
-
-  @Test
-  void a_second_attempt_leaves_the_files_of_a_running_one_alone() throws IOException {
-    write((data, log) -> {
-      Path own = Files.createFile(target.resolve("own"));
-      assertThatThrownBy(() -> write(NO_GROUP)).hasMessageContaining("wait until it has ended");
-      assertThat(own).exists();
-    });
+        .hasMessageContainingAll(target.toString(), "No space left", "delete it");
+    assertThatThrownBy(() -> write(NO_GROUP)).hasMessageContaining("delete it");
   }
 
   @Test
@@ -74,7 +64,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void the_error_for_an_unusable_group_directory_names_the_unfinished_target() {
+  void the_error_for_an_unusable_group_directory_advises_deleting_the_unfinished_target() {
     DirectoryRewrite.Content refused =
         (data, log) -> {
           Files.createFile(target.resolve(DataDirectory.GROUP + "orders"));
@@ -82,7 +72,7 @@ class DirectoryRewriteTest {
         };
     assertThatThrownBy(() -> write(refused))
         .isInstanceOf(IOException.class)
-        .hasMessageContainingAll(target + " is unfinished", "the command again");
+        .hasMessageContainingAll(target + " is unfinished", "delete it");
   }
 
   @Test

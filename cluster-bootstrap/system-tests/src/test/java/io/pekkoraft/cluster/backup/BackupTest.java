@@ -463,7 +463,7 @@ class BackupTest {
   }
 
   @Test
-  void an_unfinished_restore_is_repeated_with_the_same_command() throws Exception {
+  void the_error_for_an_unfinished_restore_says_to_delete_the_directory() throws Exception {
     Path file = backup();
     Path into = directory.resolve("b");
     DirectoryRewrite.Content full =
@@ -472,8 +472,9 @@ class BackupTest {
         };
     assertThatThrownBy(() -> DirectoryRewrite.write(into, "shop", NodeId.of("b"), () -> 1, full))
         .isInstanceOf(IOException.class);
-    restore(0, file, "--into", into, "--id", "b");
-    assertThat(DirectoryRewrite.isUnfinished(into)).isFalse();
+    assertThat(restore(2, file, "--into", into, "--id", "b"))
+        .contains(into + " is unfinished", "delete it")
+        .doesNotContain("--replace");
   }
 
   @Test
