@@ -12,8 +12,11 @@ import java.util.concurrent.TimeUnit;
 record BackOffTime(boolean isWaiting, long sinceNanos, long earlierNanos) {
   static final BackOffTime NONE = new BackOffTime(false, 0, 0);
 
-  /** An instance that has run for so long has recovered, and its earlier waits are forgotten. */
-  private static final long RECOVERED_NANOS = TimeUnit.SECONDS.toNanos(15);
+  /**
+   * An instance that has run for so long works again, and its earlier waits are forgotten. Pekko
+   * Persistence takes half that time to give up a recovery.
+   */
+  private static final long RECOVERED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   BackOffTime changed(boolean waits, long nowNanos) {
     return new BackOffTime(waits, nowNanos, nanosAt(nowNanos));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("pekko-internals")
 @ExtendWith(QuietLog.class)
 class FailingSingletonTest {
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private boolean isBroken = true;
   private int failures;
@@ -65,7 +65,7 @@ class FailingSingletonTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"PT0S, PT1S", "PT0S, PT10M", "PT2S, PT3S"})
+  @CsvSource({"PT0S, PT1S", "PT0S, PT10M", "PT30S, PT8S"})
   void a_singleton_that_fails_after_each_start_is_named(Duration failsAfter, Duration backOff) {
     try (ApplicationCluster cluster = start(supervised(failsAfter, backOff))) {
       cluster.await("a report", LIMIT, () -> reporting(cluster).size() == 1);
@@ -94,7 +94,7 @@ class FailingSingletonTest {
     try (ApplicationCluster cluster = start(supervised(Duration.ZERO, Duration.ofSeconds(1)))) {
       cluster.await("a report", LIMIT, () -> reporting(cluster).size() == 1);
       isBroken = false;
-      cluster.elapse(Duration.ofSeconds(17));
+      cluster.elapse(Duration.ofSeconds(62));
       assertThat(reporting(cluster)).isEmpty();
     }
   }
@@ -102,7 +102,7 @@ class FailingSingletonTest {
   @Test
   void a_singleton_that_works_between_its_failures_is_not_named() {
     Duration backOff = Duration.ofSeconds(9);
-    try (ApplicationCluster cluster = start(supervised(Duration.ofSeconds(16), backOff))) {
+    try (ApplicationCluster cluster = start(supervised(Duration.ofSeconds(61), backOff))) {
       cluster.await("two failures", LIMIT, () -> failures == 2);
       cluster.elapse(backOff);
       assertThat(reporting(cluster)).isEmpty();
