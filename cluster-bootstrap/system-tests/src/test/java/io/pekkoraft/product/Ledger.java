@@ -172,9 +172,13 @@ class Ledger implements StateMachine {
 
   /** Lets the exception of the full table escape, so that the member has to roll back. */
   private void overfillTimers(CommandContext context) {
-    IntStream.rangeClosed(0, MAX_TIMERS).forEach(one -> context.startTimer("t" + one, timer));
+    try {
+      IntStream.rangeClosed(0, MAX_TIMERS).forEach(one -> context.startTimer("t" + one, timer));
+    } catch (IllegalStateException full) {
+      run.story.reached(Situation.TIMER_TABLE_FULL);
+      throw full;
+    }
     IntStream.rangeClosed(0, MAX_TIMERS).forEach(one -> context.cancelTimer("t" + one));
-    run.story.reached(Situation.TABLE_LIMITS_LIFTED);
   }
 
   /** Now and then puts more hopeless effects before the real one than can run at once. */
