@@ -23,6 +23,7 @@ import java.io.OutputStream;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -140,7 +141,7 @@ final class ReplicatedMachine<S>
   }
 
   byte[] serializedState() {
-    return values.write(STATE, state);
+    return values.writeUntouched(STATE, state);
   }
 
   SerializedValues values() {
@@ -355,14 +356,19 @@ final class ReplicatedMachine<S>
   }
 
   private byte[] reply(Object reply) {
+    return reply(reply, values::write);
+  }
+
+  private byte[] reply(Object reply, BiFunction<String, Object, byte[]> writer) {
     try {
-      return ReplyLayout.replied(values.writeUnchanged("the reply", reply));
+      byte[] bytes = writer.apply("the reply", reply);
+      return ReplyLayout.replied(values.requireUnchanged("the reply", reply, bytes));
     } catch (UnserializableException e) {
       LOG.warn("'{}': {}", name, Printable.of(e.getMessage()));
       ApplicationErrors.report("a reply cannot be serialized", e);
       String why = String.valueOf(e.getMessage());
       return e.isChange()
-          ? ReplyLayout.withheld(why, ReplyLayout.replied(values.write("the reply", reply)))
+          ? ReplyLayout.withheld(why, ReplyLayout.replied(writer.apply("the reply", reply)))
           : ReplyLayout.noReply(why);
     }
   }
@@ -370,7 +376,7 @@ final class ReplicatedMachine<S>
   @Override
   public byte[] query(byte[] bytes) {
     if (RequestLayout.isWholeState(bytes)) {
-      return reply(state);
+      return reply(state, values::writeUntouched);
     }
     int needed = RequestLayout.checkedVersion(bytes);
     if (needed > 0) {

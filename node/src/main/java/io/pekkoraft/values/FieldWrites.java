@@ -49,15 +49,13 @@ final class FieldWrites {
           ".*\\.(now|random\\w*|currentTimeMillis|nanoTime)\\(.*|java/util/Date\\.<init>\\(\\)V");
 
   private final Class<?> type;
-  private final String fieldName;
-  private final boolean isPrimitive;
+  private final Field field;
 
   /** The internal names of the class and of its supertypes outside the JDK. */
   private final List<String> hierarchy;
 
   private final Set<String> visited = new HashSet<>();
 
-  private boolean assignsAnyField;
   private boolean isAssigned;
 
   /** Whether the field is assigned otherwise than by arithmetic on its own value. */
@@ -69,10 +67,9 @@ final class FieldWrites {
   /** The uses of {@code this} that may hand the object to unknown code. */
   private int escapes;
 
-  private FieldWrites(Class<?> type, String fieldName, boolean isPrimitive) {
+  private FieldWrites(Class<?> type, Field field) {
     this.type = type;
-    this.fieldName = fieldName;
-    this.isPrimitive = isPrimitive;
+    this.field = field;
     this.hierarchy =
         StoredNames.withSupertypes(type)
             .map(one -> one.getName().replace('.', '/'))
@@ -82,20 +79,10 @@ final class FieldWrites {
 
   /** Returns false for a generated class, which has no file. */
   static boolean isCache(Class<?> type, Field field, Method getter) {
-    FieldWrites writes = new FieldWrites(type, field.getName(), field.getType().isPrimitive());
-    writes.follow(getter);
+    FieldWrites writes = new FieldWrites(type, field);
+    writes.follow(type.getName().replace('.', '/'), getter.getName(), "()");
     return (writes.isAssigned && (writes.hasOtherInput || writes.escapes > 0))
-        || (writes.isOverwritten && writes.isPrimitive);
-  }
-
-  static boolean assignsAnyField(Class<?> type, Method getter) {
-    FieldWrites writes = new FieldWrites(type, "", false);
-    writes.follow(getter);
-    return writes.assignsAnyField;
-  }
-
-  private void follow(Method getter) {
-    follow(type.getName().replace('.', '/'), getter.getName(), "()");
+        || (writes.isOverwritten && field.getType().isPrimitive());
   }
 
   /**
@@ -139,18 +126,15 @@ final class FieldWrites {
         case MonitorInstruction lock when lock.opcode() == Opcode.MONITORENTER -> escapes--;
         case FieldInstruction access
             when hierarchy.contains(access.owner().asInternalName())
-                && access.name().equalsString(fieldName) -> {
+                && access.name().equalsString(field.getName()) -> {
           escapes--;
           hasRead = access.opcode() == Opcode.GETFIELD;
           isAssigned |= access.opcode() == Opcode.PUTFIELD;
           isOverwritten |= access.opcode() == Opcode.PUTFIELD && !hasCounted;
           hasCounted &= hasRead;
         }
-        case FieldInstruction other -> {
-          hasOtherInput |= other.opcode() == Opcode.GETFIELD;
-          assignsAnyField |= other.opcode() == Opcode.PUTFIELD;
-        }
-        case OperatorInstruction _ -> hasCounted = hasRead && isPrimitive;
+        case FieldInstruction other -> hasOtherInput |= other.opcode() == Opcode.GETFIELD;
+        case OperatorInstruction _ -> hasCounted = hasRead && field.getType().isPrimitive();
         case BranchInstruction _, Label _ -> hasRead = hasCounted = false;
         case InvokeInstruction call -> scanCall(call);
         case InvokeDynamicInstruction lambda -> {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   /**
-   * @param isLazy whether a getter computes the field on demand, so that members ignore it
+   * @param isLazy whether the field's getter computes it on demand, so that members ignore it
    * @param ifNull the default that the getter assigns or returns for null. Jackson stores that
    *     default, so a member that has read a snapshot of an earlier release has it in the field
    */
@@ -72,7 +72,6 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         kind.hasEquals() && kind.fields().stream().anyMatch(one -> is(Modifier.FINAL, one));
     List<Named> fields = new ArrayList<>();
     List<Field> caches = new ArrayList<>();
-    List<Method> assigning = kind.isMutable() ? assigningGetters(type) : List.of();
     for (Field field : kind.fields()) {
       String name = property(places(field)).orElse(field.getName());
       if (is(Modifier.TRANSIENT, field) || isIgnored(type, field, name)) {
@@ -83,7 +82,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         caches.add(field);
       }
       if (!mayBeCache || isExposed(field) || hasPlainAccessor(type, field)) {
-        fields.add(named(type, field, ValueDigest.ofText(inAnyStyle(name)), assigning));
+        fields.add(named(type, field, ValueDigest.ofText(inAnyStyle(name))));
       }
     }
     String own = fields.isEmpty() && !type.isSynthetic() ? type.getSimpleName() : "";
@@ -93,22 +92,9 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         List.copyOf(caches));
   }
 
-  /** Returns the getters that Jackson calls for a snapshot, and that assign any field. */
-  private static List<Method> assigningGetters(Class<?> type) {
-    return Stream.of(type.getMethods())
-        .filter(one -> one.getParameterCount() == 0 && !Modifier.isStatic(one.getModifiers()))
-        .filter(one -> one.getName().matches("(get|is)(?!And[A-Z])[A-Z].*"))
-        .filter(one -> !Boolean.TRUE.equals(valueOf(one, "JsonIgnore")))
-        .filter(one -> !one.getReturnType().isAssignableFrom(type)) // it may fill in a copy
-        .filter(one -> FieldWrites.assignsAnyField(type, one))
-        .toList();
-  }
-
-  private static Named named(Class<?> type, Field field, long name, List<Method> assigning) {
+  private static Named named(Class<?> type, Field field, long name) {
     Method getter = getterOf(field);
-    boolean isLazy =
-        Stream.concat(Stream.ofNullable(getter), assigning.stream())
-            .anyMatch(one -> FieldWrites.isCache(type, field, one));
+    boolean isLazy = getter != null && FieldWrites.isCache(type, field, getter);
     if (getter == null || isLazy || field.getType().isPrimitive()) {
       return new Named(field, name, isLazy, null);
     }

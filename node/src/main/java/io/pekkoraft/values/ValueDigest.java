@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import scala.Enumeration;
@@ -68,6 +69,7 @@ public final class ValueDigest {
   private long parts;
   private boolean isTooDeep;
   private boolean isOfSameObject;
+  private @Nullable Consumer<Object> visitor;
 
   private long filled;
   private long details;
@@ -97,6 +99,13 @@ public final class ValueDigest {
 
   public static long of(@Nullable Object value) {
     return new ValueDigest(MAX_PARTS).digest(value);
+  }
+
+  /** Like {@link #of}, and shows the visitor each object that has parts of its own. */
+  static long visiting(Object value, Consumer<Object> visitor) {
+    ValueDigest digest = new ValueDigest(MAX_PARTS);
+    digest.visitor = visitor;
+    return digest.digest(value);
   }
 
   /** Returns null if the value is too large or too deeply nested. */
@@ -171,6 +180,8 @@ public final class ValueDigest {
     } else if (depth >= MAX_DEPTH) {
       isTooDeep = true;
       return 0;
+    } else if (visitor != null) {
+      visitor.accept(value);
     }
     StoredNames names = StoredNames.ofClass(value);
     return names.fields().isEmpty() || value instanceof Iterable || value instanceof Map

@@ -354,36 +354,24 @@ class GetterShapesTest {
     assertIgnored(WithOutsideHelp::new, WithOutsideHelp::getTotal);
   }
 
-  static final class WithOtherNames extends Prices {
-    private int total;
-    private boolean isStale = true;
-    private List<Integer> inbox = List.of(7);
+  static final class WithSummary {
+    private @Nullable List<String> guests;
 
-    public int getSum() {
-      if (isStale) {
-        total = sum();
-        isStale = false;
+    public List<String> getGuests() {
+      if (guests == null) {
+        guests = new ArrayList<>();
       }
-      return total;
+      return guests;
     }
 
-    public List<Integer> getAndReplace() {
-      List<Integer> taken = inbox;
-      inbox = prices;
-      return taken;
-    }
-
-    public WithOtherNames getCopy() {
-      WithOtherNames copy = new WithOtherNames();
-      copy.inbox = inbox.stream().toList();
-      return copy;
+    public boolean isEmpty() {
+      return getGuests().isEmpty();
     }
   }
 
   @Test
-  void a_cache_and_its_flag_do_not_count_whatever_the_name_of_their_public_getter() {
-    assertIgnored(WithOtherNames::new, WithOtherNames::getSum);
-    assertCounts(WithOtherNames::new, WithOtherNames::getAndReplace);
+  void a_list_that_its_getter_creates_counts_although_another_getter_uses_it() {
+    assertCounts(WithSummary::new, table -> table.getGuests().add("Ann"));
   }
 
   static final class WithDefaults {
