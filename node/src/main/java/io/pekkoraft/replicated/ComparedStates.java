@@ -86,7 +86,7 @@ public final class ComparedStates extends Setup {
 
   private static byte @Nullable [] write(Object state, SerializedValues values) {
     try {
-      return values.writeUntouched("the state", state);
+      return values.write("the state", state);
     } catch (UnserializableException reportedByRoundTripCheck) {
       return null;
     }

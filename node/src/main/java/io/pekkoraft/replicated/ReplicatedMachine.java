@@ -23,7 +23,6 @@ import java.io.OutputStream;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -114,7 +113,7 @@ final class ReplicatedMachine<S>
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
     emptyState = values.writeEmptyState(name, empty);
     state = asState(values.read(STATE, emptyState));
-    digests = new ValueDigests(() -> state);
+    digests = new ValueDigests(() -> state, values);
     String start = "'" + name + "' cannot start: ";
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
     onFinding =
@@ -141,7 +140,7 @@ final class ReplicatedMachine<S>
   }
 
   byte[] serializedState() {
-    return values.writeUntouched(STATE, state);
+    return values.write(STATE, state);
   }
 
   SerializedValues values() {
@@ -272,7 +271,7 @@ final class ReplicatedMachine<S>
 
   @Override
   public void check() {
-    roundTrip.check(state);
+    roundTrip.check(digests.filledState());
   }
 
   @Override
@@ -356,19 +355,14 @@ final class ReplicatedMachine<S>
   }
 
   private byte[] reply(Object reply) {
-    return reply(reply, values::write);
-  }
-
-  private byte[] reply(Object reply, BiFunction<String, Object, byte[]> writer) {
     try {
-      byte[] bytes = writer.apply("the reply", reply);
-      return ReplyLayout.replied(values.requireUnchanged("the reply", reply, bytes));
+      return ReplyLayout.replied(values.writeUnchanged("the reply", reply));
     } catch (UnserializableException e) {
       LOG.warn("'{}': {}", name, Printable.of(e.getMessage()));
       ApplicationErrors.report("a reply cannot be serialized", e);
       String why = String.valueOf(e.getMessage());
       return e.isChange()
-          ? ReplyLayout.withheld(why, ReplyLayout.replied(writer.apply("the reply", reply)))
+          ? ReplyLayout.withheld(why, ReplyLayout.replied(values.write("the reply", reply)))
           : ReplyLayout.noReply(why);
     }
   }
@@ -376,7 +370,7 @@ final class ReplicatedMachine<S>
   @Override
   public byte[] query(byte[] bytes) {
     if (RequestLayout.isWholeState(bytes)) {
-      return reply(state, values::writeUntouched);
+      return reply(digests.filledState());
     }
     int needed = RequestLayout.checkedVersion(bytes);
     if (needed > 0) {
@@ -466,7 +460,7 @@ final class ReplicatedMachine<S>
   private CapturedState serialized() throws IOException {
     byte[] bytes;
     try {
-      bytes = roundTrip.write(state);
+      bytes = roundTrip.write(digests.filledState());
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }

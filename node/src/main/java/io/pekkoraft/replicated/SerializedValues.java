@@ -5,7 +5,6 @@ import io.pekkoraft.api.Codec;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.values.ChangedValueException;
 import io.pekkoraft.values.ChangesInPlace;
-import io.pekkoraft.values.StateCheckpoint;
 import io.pekkoraft.values.UnchangedValues;
 import java.io.NotSerializableException;
 import java.lang.reflect.Modifier;
@@ -76,16 +75,6 @@ final class SerializedValues {
     }
   }
 
-  /** Serializes a state, and leaves it as it was although its getters may fill caches. */
-  byte[] writeUntouched(String role, Object state) {
-    StateCheckpoint checkpoint = new StateCheckpoint(state);
-    try {
-      return write(role, state);
-    } finally {
-      checkpoint.rollBack();
-    }
-  }
-
   Object read(String role, byte[] bytes) {
     try {
       return codec.fromBytes(bytes);
@@ -102,11 +91,7 @@ final class SerializedValues {
    *     left to its receiver, which reports it
    */
   byte[] writeUnchanged(String role, Object value) {
-    return requireUnchanged(role, value, write(role, value));
-  }
-
-  /** Like {@link #writeUnchanged}, for a value that has just been written. Returns its bytes. */
-  byte[] requireUnchanged(String role, Object value, byte[] bytes) {
+    byte[] bytes = write(role, value);
     try {
       UnchangedValues.require(codec, value, bytes);
     } catch (ChangedValueException e) {
@@ -123,10 +108,9 @@ final class SerializedValues {
    * @param hasHandler tests the copy, which may equal the command although it has another class
    */
   byte[] writeCommand(Object command, Predicate<Object> hasHandler) {
-    return readAndCompare(
+    return writeAndCompare(
         "the command",
         command,
-        write("the command", command),
         copy -> {
           if (!hasHandler.test(copy)) {
             throw new ClassCastException("it comes back as a " + copy.getClass().getName());
@@ -137,15 +121,12 @@ final class SerializedValues {
 
   /** Serializes a state, and checks that its copy can replace it. */
   byte[] writeState(String role, Object state, ChangesInPlace changes) {
-    return readAndCompare(
-        role,
-        state,
-        writeUntouched(role, state),
-        copy -> UnchangedValues.requireSameState(state, copy, changes));
+    return writeAndCompare(
+        role, state, copy -> UnchangedValues.requireSameState(state, copy, changes));
   }
 
-  private byte[] readAndCompare(
-      String role, Object value, byte[] bytes, Consumer<Object> comparison) {
+  private byte[] writeAndCompare(String role, Object value, Consumer<Object> comparison) {
+    byte[] bytes = write(role, value);
     try {
       comparison.accept(codec.fromBytes(bytes));
       return bytes;

@@ -26,7 +26,6 @@ import java.util.UUID;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import scala.Enumeration;
@@ -69,7 +68,8 @@ public final class ValueDigest {
   private long parts;
   private boolean isTooDeep;
   private boolean isOfSameObject;
-  private @Nullable Consumer<Object> visitor;
+  private boolean hasComputingGetter;
+  private boolean hasBean;
 
   private long filled;
   private long details;
@@ -99,13 +99,6 @@ public final class ValueDigest {
 
   public static long of(@Nullable Object value) {
     return new ValueDigest(MAX_PARTS).digest(value);
-  }
-
-  /** Like {@link #of}, and shows the visitor each object that has parts of its own. */
-  static long visiting(Object value, Consumer<Object> visitor) {
-    ValueDigest digest = new ValueDigest(MAX_PARTS);
-    digest.visitor = visitor;
-    return digest.digest(value);
   }
 
   /** Returns null if the value is too large or too deeply nested. */
@@ -157,6 +150,11 @@ public final class ValueDigest {
     return parts;
   }
 
+  /** Returns whether serializing the value that was hashed may fill a cache in it. */
+  public boolean mayFillCaches() {
+    return hasComputingGetter && hasBean;
+  }
+
   private boolean hasGivenUp() {
     return isTooDeep || parts > mostParts;
   }
@@ -180,8 +178,6 @@ public final class ValueDigest {
     } else if (depth >= MAX_DEPTH) {
       isTooDeep = true;
       return 0;
-    } else if (visitor != null) {
-      visitor.accept(value);
     }
     StoredNames names = StoredNames.ofClass(value);
     return names.fields().isEmpty() || value instanceof Iterable || value instanceof Map
@@ -197,6 +193,8 @@ public final class ValueDigest {
       }
     }
     Path path = new Path(value, outer);
+    hasComputingGetter |= names.hasComputingGetter();
+    hasBean |= !(value instanceof Record || value instanceof Product);
     long sum = names.type();
     for (StoredNames.Named field : names.fields()) {
       if (isOfSameObject ? !names.possibleCaches().contains(field.field()) : !field.isLazy()) {
