@@ -113,7 +113,7 @@ final class ReplicatedMachine<S>
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
     emptyState = values.writeEmptyState(name, empty);
     state = asState(values.read(STATE, emptyState));
-    digests = new ValueDigests(() -> state, values);
+    digests = new ValueDigests(() -> state);
     String start = "'" + name + "' cannot start: ";
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
     onFinding =
@@ -271,7 +271,7 @@ final class ReplicatedMachine<S>
 
   @Override
   public void check() {
-    roundTrip.check(digests.filledState());
+    roundTrip.check(state);
   }
 
   @Override
@@ -370,7 +370,7 @@ final class ReplicatedMachine<S>
   @Override
   public byte[] query(byte[] bytes) {
     if (RequestLayout.isWholeState(bytes)) {
-      return reply(digests.filledState());
+      return reply(state);
     }
     int needed = RequestLayout.checkedVersion(bytes);
     if (needed > 0) {
@@ -460,7 +460,7 @@ final class ReplicatedMachine<S>
   private CapturedState serialized() throws IOException {
     byte[] bytes;
     try {
-      bytes = roundTrip.write(digests.filledState());
+      bytes = roundTrip.write(state);
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -1,7 +1,6 @@
 package io.pekkoraft.replicated;
 
 import io.pekkoraft.machine.ComparedByValue;
-import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import io.pekkoraft.values.ValueClass;
 import io.pekkoraft.values.ValueDigest;
 import java.util.function.Supplier;
@@ -14,33 +13,23 @@ import org.jspecify.annotations.Nullable;
  * same value in both until a new version changes it, so it does not count before then. The name of
  * its class counts if the empty state has another class, because the cases of a sealed state may
  * have equal fields.
- *
- * <p>Jackson calls getters, which may fill caches anywhere in the state, and each member serializes
- * its state at other moments. So a state with such getters is serialized before it is hashed, which
- * fills the same caches on all members.
  */
 final class ValueDigests implements ComparedByValue {
   private final Supplier<Object> state;
-  private final SerializedValues values;
   private final Class<?> stateClass;
   private final long empty;
   private final long emptyParts;
   private @Nullable Object reply;
 
-  /** Whether any digest has met getters that may fill caches. */
-  private boolean hasCaches;
-
   /**
    * @param state supplies the present state, which is the empty one now
    */
-  ValueDigests(Supplier<Object> state, SerializedValues values) {
+  ValueDigests(Supplier<Object> state) {
     this.state = state;
-    this.values = values;
     ValueDigest digest = new ValueDigest(ValueDigest.MAX_PARTS);
     stateClass = state.get().getClass();
     empty = digest.digestWithoutName(state.get());
     emptyParts = digest.parts();
-    hasCaches = digest.mayFillCaches();
   }
 
   void replied(Object value) {
@@ -64,33 +53,8 @@ final class ValueDigests implements ComparedByValue {
   }
 
   private long ofState(Object value, long mostParts) {
-    ValueDigest first = new ValueDigest(mostParts + emptyParts);
-    long digest = first.digestWithoutName(value);
-    hasCaches |= first.mayFillCaches();
-    if (digest != ValueDigest.UNKNOWN && first.mayFillCaches()) {
-      fillCaches(value);
-      digest = new ValueDigest(mostParts + emptyParts).digestWithoutName(value);
-    }
+    long digest = new ValueDigest(mostParts + emptyParts).digestWithoutName(value);
     long name = value.getClass() == stateClass ? 0 : ValueDigest.ofClassName(value);
     return digest == ValueDigest.UNKNOWN ? digest : digest - empty + name;
-  }
-
-  /**
-   * Returns the state with its caches filled. Its copy would otherwise lack those that are written
-   * before their getter is called.
-   */
-  Object filledState() {
-    if (hasCaches) {
-      fillCaches(state.get());
-    }
-    return state.get();
-  }
-
-  private void fillCaches(Object value) {
-    try {
-      var unused = values.write("the state", value);
-    } catch (UnserializableException e) {
-      // The round-trip check reports it.
-    }
   }
 }

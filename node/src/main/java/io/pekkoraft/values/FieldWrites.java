@@ -5,8 +5,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeElement;
-import java.lang.classfile.CodeModel;
-import java.lang.classfile.Instruction;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
@@ -18,7 +16,6 @@ import java.lang.classfile.instruction.LoadInstruction;
 import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.classfile.instruction.NewObjectInstruction;
 import java.lang.classfile.instruction.OperatorInstruction;
-import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Field;
@@ -88,21 +85,6 @@ final class FieldWrites {
         || (writes.isOverwritten && field.getType().isPrimitive());
   }
 
-  /** Returns whether a method without parameters does more than to return a field. */
-  static boolean computes(Method getter) {
-    Class<?> owner = getter.getDeclaringClass();
-    return methodsOf(owner, owner.getName().replace('.', '/')).stream()
-        .filter(method -> method.methodName().equalsString(getter.getName()))
-        .filter(method -> method.methodTypeSymbol().parameterCount() == 0)
-        .flatMap(method -> method.code().stream())
-        .flatMap(CodeModel::elementStream)
-        .filter(Instruction.class::isInstance)
-        .anyMatch(step ->
-            !(step instanceof LoadInstruction
-                || step instanceof ReturnInstruction
-                || (step instanceof FieldInstruction read && read.opcode() == Opcode.GETFIELD)));
-  }
-
   /**
    * Scans a method with all its overrides, and returns whether it has found any code. It follows
    * calls into the hierarchy, into the classes around and inside it, and into methods that take the
@@ -119,7 +101,7 @@ final class FieldWrites {
     boolean createsAnonymous = name.equals("<init>") && owner.matches(".*\\$\\d+");
     boolean isFound = false;
     for (String declaring : hierarchy.contains(owner) ? hierarchy : List.of(owner)) {
-      for (MethodModel method : methodsOf(type, declaring)) {
+      for (MethodModel method : methodsOf(declaring)) {
         String signature = method.methodName().stringValue() + method.methodType().stringValue();
         if (method.code().isPresent()
             && !signature.startsWith("<")
@@ -202,7 +184,7 @@ final class FieldWrites {
     return call.owner().asInternalName() + "." + name + call.type().stringValue();
   }
 
-  private static List<MethodModel> methodsOf(Class<?> type, String owner) {
+  private List<MethodModel> methodsOf(String owner) {
     try (InputStream file = type.getResourceAsStream("/" + owner + ".class")) {
       return file == null ? List.of() : PARSER.parse(file.readAllBytes()).methods();
     } catch (IOException e) {

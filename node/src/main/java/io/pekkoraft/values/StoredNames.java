@@ -25,10 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param fields the stored fields that members compare, and those that a getter computes
  * @param possibleCaches the stored fields that may be computed on demand. Those that the class
  *     exposes as data are in {@code fields} too
- * @param hasComputingGetter whether Jackson would call a method that does more than read a field
  */
-record StoredNames(
-    long type, List<Named> fields, List<Field> possibleCaches, boolean hasComputingGetter) {
+record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
   /**
    * @param isLazy whether the field's getter computes it on demand, so that members ignore it
    * @param ifNull the default that the getter assigns or returns for null. Jackson stores that
@@ -64,8 +62,7 @@ record StoredNames(
 
   private static StoredNames constant(Class<?> type, String name) {
     Stream<Field> field = Stream.of(type.getFields()).filter(one -> one.getName().equals(name));
-    return new StoredNames(
-        ValueDigest.ofText(property(field).orElse(name)), List.of(), List.of(), false);
+    return new StoredNames(ValueDigest.ofText(property(field).orElse(name)), List.of(), List.of());
   }
 
   private static StoredNames inspect(Object value) {
@@ -92,26 +89,7 @@ record StoredNames(
     return new StoredNames(
         ValueDigest.ofText(subtypeName(type).or(() -> defaultName(type)).orElse(own)),
         List.copyOf(fields),
-        List.copyOf(caches),
-        !kind.isOpaque() && hasComputingGetter(type));
-  }
-
-  private static boolean hasComputingGetter(Class<?> type) {
-    return withSupertypes(type)
-        .filter(owner -> !owner.getName().startsWith("java."))
-        .flatMap(owner -> Stream.of(owner.getDeclaredMethods()))
-        .filter(one -> one.getParameterCount() == 0 && isCalledByJackson(one))
-        .anyMatch(FieldWrites::computes);
-  }
-
-  private static boolean isCalledByJackson(Method method) {
-    boolean isGetter =
-        (method.getModifiers() & (Modifier.PUBLIC | Modifier.STATIC)) == Modifier.PUBLIC
-            && method.getName().matches("(get|is).+");
-    boolean isAnnotated =
-        Stream.of(method.getDeclaredAnnotations())
-            .anyMatch(one -> one.annotationType().getName().startsWith(JACKSON));
-    return (isGetter || isAnnotated) && !Boolean.TRUE.equals(valueOf(method, "JsonIgnore"));
+        List.copyOf(caches));
   }
 
   private static Named named(Class<?> type, Field field, long name) {

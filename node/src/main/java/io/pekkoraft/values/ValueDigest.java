@@ -68,8 +68,6 @@ public final class ValueDigest {
   private long parts;
   private boolean isTooDeep;
   private boolean isOfSameObject;
-  private boolean hasComputingGetter;
-  private boolean hasBean;
 
   private long filled;
   private long details;
@@ -150,11 +148,6 @@ public final class ValueDigest {
     return parts;
   }
 
-  /** Returns whether serializing the value that was hashed may fill a cache in it. */
-  public boolean mayFillCaches() {
-    return hasComputingGetter && hasBean;
-  }
-
   private boolean hasGivenUp() {
     return isTooDeep || parts > mostParts;
   }
@@ -193,8 +186,6 @@ public final class ValueDigest {
       }
     }
     Path path = new Path(value, outer);
-    hasComputingGetter |= names.hasComputingGetter();
-    hasBean |= !(value instanceof Record || value instanceof Product);
     long sum = names.type();
     for (StoredNames.Named field : names.fields()) {
       if (isOfSameObject ? !names.possibleCaches().contains(field.field()) : !field.isLazy()) {
