@@ -154,8 +154,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   record Check(CheckSchedule checks) implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
+      applier.noteState(); // first, because the serializer may change the state
       checks.run();
-      applier.noteState();
       return null;
     }
   }

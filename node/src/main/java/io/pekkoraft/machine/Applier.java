@@ -371,15 +371,16 @@ public final class Applier {
    */
   public @Nullable NodeCommand query(List<ReadRequest> reads) {
     try {
-      ChangedByQueryException changed = answers.answer(reads, stateIndex(), stopped);
-      if (changed == null) {
-        return null;
-      }
-      stopped = String.valueOf(changed.getMessage());
-      return new NodeCommand.StateMachineFailed(appliedIndex, changed);
+      ChangedByReaderException changed = answers.answer(reads, stateIndex(), stopped);
+      return changed == null ? null : stopToRebuild(changed);
     } catch (VirtualMachineError fatal) {
       return new NodeCommand.StateMachineFailed(appliedIndex, fatal);
     }
+  }
+
+  private NodeCommand stopToRebuild(ChangedByReaderException changed) {
+    stopped = String.valueOf(changed.getMessage());
+    return new NodeCommand.StateMachineFailed(appliedIndex, changed);
   }
 
   QueryAnswers answers() {
@@ -392,9 +393,14 @@ public final class Applier {
 
   /**
    * Returns a message for the member if a query, a commit, an export or a check has found a
-   * transient error or damage in the store.
+   * transient error or damage in the store, or if a check or a snapshot has changed the state.
    */
   public @Nullable NodeCommand checkStore() {
+    ComparedByValue values = machine.comparedByValue();
+    ChangedByReaderException changed = values == null ? null : values.takeChange();
+    if (changed != null && stopped == null) {
+      return stopToRebuild(changed);
+    }
     Throwable storeError = answers.takeStoreError();
     if (storeError != null && stopped == null) {
       return failed(appliedIndex, storeError);

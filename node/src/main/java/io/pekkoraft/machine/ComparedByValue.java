@@ -1,5 +1,7 @@
 package io.pekkoraft.machine;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Hashes the results and the state of a state machine by their content, because equal values may
  * have different bytes.
@@ -17,4 +19,10 @@ public interface ComparedByValue {
    * as elements and objects. The time that it takes is bounded by that number.
    */
   long stateDigest(long mostParts);
+
+  /**
+   * Returns the change that a check or a snapshot has made to the state since the last call, or
+   * null if there is none.
+   */
+  @Nullable ChangedByReaderException takeChange();
 }

@@ -34,9 +34,9 @@ final class QueryAnswers {
    * @return the exception of a query that has changed the state, or null. No read is answered from
    *     such a state
    */
-  @Nullable ChangedByQueryException answer(
+  @Nullable ChangedByReaderException answer(
       List<ReadRequest> reads, long index, @Nullable String stopped) {
-    ChangedByQueryException changed = null;
+    ChangedByReaderException changed = null;
     for (ReadRequest read : reads) {
       byte[] query = read.command();
       String failure = changed == null ? stopped : changed.getMessage();
@@ -45,7 +45,7 @@ final class QueryAnswers {
       } else if (!read.isDone()) { // a completed request may have released its query
         try {
           read.complete(outcome(index, () -> machine.query(query)));
-        } catch (ChangedByQueryException e) {
+        } catch (ChangedByReaderException e) {
           changed = e;
           read.complete(
               new ReadOutcome.Refused(new Outcome.Rejected(String.valueOf(e.getMessage()))));
@@ -59,7 +59,7 @@ final class QueryAnswers {
   ReadOutcome outcome(long index, Supplier<byte[]> query) {
     try {
       return new ReadOutcome.Answered(index, query.get());
-    } catch (ChangedByQueryException e) {
+    } catch (ChangedByReaderException e) {
       throw e;
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);

@@ -5,7 +5,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.Printable;
-import io.pekkoraft.machine.ChangedByQueryException;
+import io.pekkoraft.machine.ChangedByReaderException;
 import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.ComparedByValue;
 import io.pekkoraft.machine.LeavesArraysAlone;
@@ -66,6 +66,7 @@ final class ReplicatedMachine<S>
   private final Handlers<S> handlers;
   private final boolean appliesQuickly;
   private final SerializedValues values;
+  private final SerializerWatch serializer = new SerializerWatch();
   private final RoundTripCheck roundTrip;
   private final ValueDigests digests;
   private final ClassLoader loader;
@@ -81,7 +82,10 @@ final class ReplicatedMachine<S>
   /** Set in tests, to report a failed round trip at the command that caused it. */
   private @Nullable Consumer<String> onFinding;
 
-  /** Set in a simulated application, to compare the states of the members. */
+  /**
+   * Set in a simulated application, to compare the states of the members. It serializes the state
+   * on all of them, so without {@link #onFinding} it would hide a getter that changes the state.
+   */
   private final @Nullable ComparedStates compared;
 
   private int uncheckedCommands;
@@ -109,16 +113,20 @@ final class ReplicatedMachine<S>
     values = new SerializedValues(system);
     loader = system.dynamicAccess().classLoader();
     watch = new StateWatch(TimeAndChance.of(system)::monotonicNanos);
-    roundTrip = new RoundTripCheck(name, values);
+    roundTrip = new RoundTripCheck(name, values, serializer);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
     emptyState = values.writeEmptyState(name, empty);
     state = asState(values.read(STATE, emptyState));
-    digests = new ValueDigests(() -> state);
+    digests = new ValueDigests(() -> state, serializer);
     String start = "'" + name + "' cannot start: ";
+    // The first write of the definition's own object may still fill it, but that of a copy must
+    // not.
+    var unused = serializer.write(start + STATE, state, () -> values.write(STATE, state));
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
     onFinding =
         system.settings().setup().get(StrictStates.class).map(test -> test.onFinding).orElse(null);
-    compared = system.settings().setup().get(ComparedStates.class).orElse(null);
+    compared =
+        onFinding == null ? null : system.settings().setup().get(ComparedStates.class).orElse(null);
   }
 
   /** See {@link ReplicatedInternals#checkedStateMachine}. */
@@ -370,7 +378,7 @@ final class ReplicatedMachine<S>
   @Override
   public byte[] query(byte[] bytes) {
     if (RequestLayout.isWholeState(bytes)) {
-      return reply(state);
+      return wholeState();
     }
     int needed = RequestLayout.checkedVersion(bytes);
     if (needed > 0) {
@@ -394,8 +402,9 @@ final class ReplicatedMachine<S>
     if (changingQueries.contains(type)) {
       return ReplyLayout.refused(changedBy(type));
     }
-    OfSameObject before =
-        watchedQueries.add(type) ? watch.beforeAtAnyCost(state) : watch.before(state);
+    // A getter that has changed the state in a serializer is likely to do so in a query.
+    boolean isSuspect = watchedQueries.add(type) || serializer.refusal() != null;
+    OfSameObject before = isSuspect ? watch.beforeAtAnyCost(state) : watch.before(state);
     try {
       return reply(
           Objects.requireNonNull(
@@ -408,11 +417,23 @@ final class ReplicatedMachine<S>
     }
   }
 
+  private byte[] wholeState() {
+    try {
+      return serializer.write(STATE, state, () -> reply(state));
+    } catch (UnserializableException e) {
+      ChangedByReaderException change = serializer.takeChange();
+      if (change != null) {
+        throw change;
+      }
+      return ReplyLayout.refused(String.valueOf(e.getMessage()));
+    }
+  }
+
   private void requireUnchanged(@Nullable OfSameObject before, Class<?> query) {
     if (watch.hasQueryChanged(before, state)) {
       changingQueries.add(query);
       queryFinding = changedBy(query);
-      ChangedByQueryException changed = new ChangedByQueryException(queryFinding);
+      ChangedByReaderException changed = new ChangedByReaderException(queryFinding);
       ApplicationErrors.report("a query has changed the state", changed);
       if (isInUse) {
         throw changed;

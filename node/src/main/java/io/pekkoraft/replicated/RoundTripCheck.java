@@ -16,18 +16,21 @@ import org.slf4j.LoggerFactory;
  */
 final class RoundTripCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
+  private static final String STATE = "the state";
   private static final int MAX_ERROR_CHARS = 800;
 
   private final String name;
   private final SerializedValues values;
+  private final SerializerWatch serializer;
   private final ChangesInPlace changes = new ChangesInPlace();
   private volatile String finding = "";
   private volatile boolean isDue;
   private int lastBytes;
 
-  RoundTripCheck(String name, SerializedValues values) {
+  RoundTripCheck(String name, SerializedValues values, SerializerWatch serializer) {
     this.name = name;
     this.values = values;
+    this.serializer = serializer;
   }
 
   /**
@@ -55,7 +58,8 @@ final class RoundTripCheck {
   }
 
   String finding() {
-    return finding;
+    String refusal = serializer.refusal();
+    return refusal == null ? finding : described("Correct the code", refusal);
   }
 
   /** The size of the state in bytes when it was last serialized. */
@@ -74,7 +78,7 @@ final class RoundTripCheck {
   /** Serializes the state like {@link SerializedValues#writeState}, and records a failure. */
   byte[] write(Object state) {
     try {
-      byte[] bytes = values.writeState("the state", state, changes);
+      byte[] bytes = serializer.write(STATE, state, () -> values.writeState(STATE, state, changes));
       lastBytes = bytes.length;
       finding = "";
       return bytes;
@@ -87,15 +91,21 @@ final class RoundTripCheck {
   }
 
   private void report(UnserializableException failure) {
-    String error = String.valueOf(failure.getMessage());
     boolean isNew = finding.isEmpty();
     finding =
-        StatusPhrases.UNWRITABLE
-            + ", so the log will fill up. Send a command that removes the"
-            + " value, or correct the code. The cause is that "
-            + error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
+        described(
+            "Send a command that removes the value, or correct the code",
+            String.valueOf(failure.getMessage()));
     if (isNew) {
-      LOG.warn("'{}': {}", name, finding);
+      LOG.warn("'{}': {}", name, finding());
     }
+  }
+
+  private static String described(String remedy, String error) {
+    return "%s, so the log will fill up. %s. The cause is that %s"
+        .formatted(
+            StatusPhrases.UNWRITABLE,
+            remedy,
+            error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)));
   }
 }

@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
+import org.jspecify.annotations.Nullable;
 import scala.Product;
 
 /**
@@ -30,7 +31,7 @@ final class SerializedValues {
   static final class UnserializableException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    UnserializableException(String message, Throwable cause) {
+    UnserializableException(String message, @Nullable Throwable cause) {
       super(message, cause);
     }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.machine.ChangedByReaderException;
 import io.pekkoraft.machine.ComparedByValue;
 import io.pekkoraft.values.ValueClass;
 import io.pekkoraft.values.ValueDigest;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValueDigests implements ComparedByValue {
   private final Supplier<Object> state;
+  private final SerializerWatch serializer;
   private final Class<?> stateClass;
   private final long empty;
   private final long emptyParts;
@@ -24,8 +26,9 @@ final class ValueDigests implements ComparedByValue {
   /**
    * @param state supplies the present state, which is the empty one now
    */
-  ValueDigests(Supplier<Object> state) {
+  ValueDigests(Supplier<Object> state, SerializerWatch serializer) {
     this.state = state;
+    this.serializer = serializer;
     ValueDigest digest = new ValueDigest(ValueDigest.MAX_PARTS);
     stateClass = state.get().getClass();
     empty = digest.digestWithoutName(state.get());
@@ -50,6 +53,11 @@ final class ValueDigests implements ComparedByValue {
   @Override
   public long stateDigest(long mostParts) {
     return ofState(state.get(), Math.min(mostParts, ValueDigest.MAX_PARTS));
+  }
+
+  @Override
+  public @Nullable ChangedByReaderException takeChange() {
+    return serializer.takeChange();
   }
 
   private long ofState(Object value, long mostParts) {

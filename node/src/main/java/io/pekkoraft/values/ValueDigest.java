@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ObjLongConsumer;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import scala.Enumeration;
@@ -68,6 +69,7 @@ public final class ValueDigest {
   private long parts;
   private boolean isTooDeep;
   private boolean isOfSameObject;
+  private @Nullable ObjLongConsumer<Field> onField;
 
   private long filled;
   private long details;
@@ -97,6 +99,13 @@ public final class ValueDigest {
 
   public static long of(@Nullable Object value) {
     return new ValueDigest(MAX_PARTS).digest(value);
+  }
+
+  /** Also reports what each field of each object adds to the digest. */
+  static long of(Object value, ObjLongConsumer<Field> onField) {
+    ValueDigest digest = new ValueDigest(MAX_PARTS);
+    digest.onField = onField;
+    return digest.digest(value);
   }
 
   /** Returns null if the value is too large or too deeply nested. */
@@ -193,6 +202,9 @@ public final class ValueDigest {
         Object counted = held == null && !isOfSameObject ? field.ifNull() : held;
         long content = ofField(counted, field.field(), path, depth);
         sum += content == 0 ? 0 : mix(field.name() + content);
+        if (onField != null) {
+          onField.accept(field.field(), content);
+        }
       }
     }
     // A new field with a default fills an empty state, which must not change the state's size.

@@ -31,8 +31,7 @@ final class CacheInLambdaTest {
     final List<Integer> prices = new ArrayList<>();
     private @Nullable Integer total;
 
-    // Not public: the test kit writes the state on all members around each command, and Jackson
-    // would call the getter there.
+    // Not public, so that only the query calls it.
     Integer getTotal() {
       return Optional.ofNullable(total)
           .orElseGet(() -> total = prices.stream().mapToInt(price -> price).sum());

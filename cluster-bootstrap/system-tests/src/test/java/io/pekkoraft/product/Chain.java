@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of {@link ReplicatedWorkload}.
@@ -49,6 +50,17 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled, List<Boolean> slips)
   }
 
   public static final class Serializer extends SerializerWithStringManifest {
+    private @Nullable Runnable onChange;
+    private @Nullable Chain last;
+
+    /**
+     * From now on, changes an ordinary chain when it is written again. Its first write is that of
+     * the reply, which all members make.
+     */
+    void changeStates(Runnable listener) {
+      onChange = listener;
+    }
+
     @Override
     public int identifier() {
       return 7058;
@@ -64,12 +76,22 @@ record Chain(long hash, Set<Long> marks, boolean isSpoiled, List<Boolean> slips)
       if (chain instanceof Mark) {
         return new byte[0];
       }
-      if (((Chain) chain).isSpoiled()) {
+      return write((Chain) chain);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private byte[] write(Chain chain) {
+      if (chain.isSpoiled()) {
         throw new IllegalArgumentException(ERROR);
       }
-      return ByteBuffer.allocate(Long.BYTES + 1 + ((Chain) chain).slips().size())
-          .putLong(((Chain) chain).hash())
-          .put((byte) ((Chain) chain).marks().size())
+      if (onChange != null && chain == last && chain.marks().isEmpty()) {
+        chain.marks().add(1L);
+        onChange.run();
+      }
+      last = chain;
+      return ByteBuffer.allocate(Long.BYTES + 1 + chain.slips().size())
+          .putLong(chain.hash())
+          .put((byte) chain.marks().size())
           .array();
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 final class ProcessFaults {
   static final List<Fault> ALL =
       List.of(
-          new Fault("kill", ProcessFaults::kill),
+          new Fault("kill", ProcessFaults::killSoonerOrLater),
           new Fault("power loss before the flush", ProcessFaults::losePowerBeforeFlush),
           new Fault("orderly restart", ProcessFaults::terminate),
           new Fault("pause", ProcessFaults::pause),
@@ -19,6 +19,14 @@ final class ProcessFaults {
   static Runnable kill(Run run, Node victim) {
     victim.machine.kill();
     return () -> run.deployment.start(victim);
+  }
+
+  /** In some runs the victim's serializer goes wrong, and only the kill ends that. */
+  private static Runnable killSoonerOrLater(Run run, Node victim) {
+    if (!ReplicatedWorkload.letSerializerChangeStates(run, victim)) {
+      return kill(run, victim);
+    }
+    return () -> run.deployment.restart(victim);
   }
 
   private static Runnable losePowerBeforeFlush(Run run, Node victim) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.pekko.serialization.SerializationExtension;
 
 /**
  * Sends commands and reads through the typed API, with one handle per process.
@@ -29,7 +30,8 @@ import java.util.function.Function;
  *
  * <p>Some commands are refused, half of them after a change in place. Only the other half may be
  * reported as refused and not done. In a third of the runs, a query changes the state during
- * faults, and no command or reply may see that change.
+ * faults, and so does the serializer of a process before it is killed. No command or reply may see
+ * such a change.
  */
 final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";
@@ -37,6 +39,7 @@ final class ReplicatedWorkload implements Workload {
   private static final String READ = "a typed read";
   private static final String CHANGING_QUERY = "a query that changes the state";
   private static final String UNWRITABLE = "no snapshot can be written";
+  private static final String CHANGED_BY_SERIALIZER = "changed by serializing it, in Chain.marks";
   private static final String REFUSED = "a typed command that is refused";
   private static final String REFUSAL = "refused on purpose";
   private static final long REFUSES = -1;
@@ -104,6 +107,18 @@ final class ReplicatedWorkload implements Workload {
         });
   }
 
+  /** Returns false if this run has no such fault, or the node has no state. */
+  static boolean letSerializerChangeStates(Run run, Node node) {
+    if (!run.mix.groups.contains(Group.REPLICATED) || !hasChangingQuery(run) || !node.hasState()) {
+      return false;
+    }
+    var serializer =
+        SerializationExtension.get(node.process().system).findSerializerFor(Chain.of(0));
+    ((Chain.Serializer) serializer)
+        .changeStates(() -> run.story.reached(Situation.SERIALIZER_CHANGED_THE_STATE));
+    return true;
+  }
+
   private static boolean isLossy(Run run) {
     return run.mix.stream("unwritable state").nextInt(3) == 1;
   }
@@ -130,7 +145,12 @@ final class ReplicatedWorkload implements Workload {
         !reason.contains("other results"),
         Invariant.TRUE_ANSWERS,
         () -> status.node() + " raises a false alarm: " + reason);
-    if (reason.contains(UNWRITABLE)) {
+    if (reason.contains(CHANGED_BY_SERIALIZER)) {
+      run.require(
+          hasChangingQuery(run),
+          Invariant.TRUE_ANSWERS,
+          () -> status.node() + " blames the serializer wrongly: " + reason);
+    } else if (reason.contains(UNWRITABLE)) {
       run.require(
           spoils && reason.contains(isLossy(run) ? "Chain.marks" : Chain.ERROR),
           Invariant.TRUE_ANSWERS,

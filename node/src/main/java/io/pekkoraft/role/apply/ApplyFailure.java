@@ -5,7 +5,7 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ChangedBuild;
-import io.pekkoraft.machine.ChangedByQueryException;
+import io.pekkoraft.machine.ChangedByReaderException;
 import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.machine.ResultChangedException;
 import io.pekkoraft.machine.StateLostException;
@@ -196,17 +196,17 @@ final class ApplyFailure {
     needsOperator =
         cause instanceof UnknownVersionException || cause instanceof ResultChangedException;
     lost = cause instanceof StateLostException ofState ? ofState : null;
-    boolean isOfQuery = cause instanceof ChangedByQueryException;
+    boolean isOfReader = cause instanceof ChangedByReaderException;
     isTransient =
         lost == null
-            ? isOfQuery || TransientIoException.isCauseOf(cause)
+            ? isOfReader || TransientIoException.isCauseOf(cause)
             : lost.mayPass() && isSoleMember();
     if (isTransient) {
       retryPauseNanos = nextRetryPauseNanos();
       mayBeCommand =
           !(index == base
               || lost != null
-              || isOfQuery
+              || isOfReader
               || cause instanceof LocalFailure
               || cause instanceof StoreNotOpenedException);
     }
@@ -216,7 +216,7 @@ final class ApplyFailure {
     String how = index == base ? "the state machine cannot restore its state at that entry: " : "";
     boolean explainsItself =
         needsOperator
-            || isOfQuery
+            || isOfReader
             || cause instanceof StoreNotOpenedException
             || cause instanceof UnreadableCommandException;
     String what = explainsItself ? String.valueOf(cause.getMessage()) : how + cause;
@@ -236,7 +236,7 @@ final class ApplyFailure {
   }
 
   private String advice(Throwable cause, boolean wasRestoring) {
-    if (cause instanceof ChangedByQueryException) {
+    if (cause instanceof ChangedByReaderException) {
       return "this member rebuilds its state from its snapshot and its log, and goes on by itself";
     }
     if (isTransient) {
