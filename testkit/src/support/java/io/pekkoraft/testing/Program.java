@@ -60,7 +60,11 @@ public final class Program {
 
   /** A JVM with the given class path. A {@code -cp} among the options replaces it. */
   public static Program java(String classPath, String main, List<String> options) {
-    return ofJdk("java").with("-cp", classPath).with(options).with(main);
+    // The JDK writes its warning about native code in pieces, which split other threads' lines.
+    return ofJdk("java")
+        .with("--enable-native-access=ALL-UNNAMED", "-cp", classPath)
+        .with(options)
+        .with(main);
   }
 
   /** Appends arguments. */
