@@ -104,15 +104,20 @@ final class SingletonCounters {
   void gaveUp() {
     long now = nanoTime.getAsLong();
     if (now - gaveUpNanos < GIVEN_UP_AGAIN_NANOS) {
-      failingUntilNanos = now + GIVEN_UP_AGAIN_NANOS;
+      keepsFailing();
     }
     gaveUpNanos = now;
   }
 
+  /** Records a failure that has followed too many others. It is reported for a minute. */
+  void keepsFailing() {
+    failingUntilNanos = nanoTime.getAsLong() + GIVEN_UP_AGAIN_NANOS;
+  }
+
   /**
    * Returns true if no instance has been known for the given time, the instance has waited so long
-   * for restarts, or new tokens keep being given up. An instance that has stopped itself may have
-   * finished its job, so it counts only when messages wait for it.
+   * for restarts, or it keeps failing. An instance that has stopped itself may have finished its
+   * job, so it counts only when messages wait for it.
    */
   boolean worksNowhere(Duration patience) {
     long now = nanoTime.getAsLong();

@@ -122,7 +122,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
         TokenWatch.watch(
             new FencingToken(token), () -> local.host().tell(new SingletonHost.Refused(token)));
     Behavior<Object> behavior =
-        Behaviors.intercept(() -> new BackOffWatch(local.counters()), watch.behaviorOf(singleton));
+        Behaviors.intercept(() -> new RestartWatch(local.counters()), watch.behaviorOf(singleton));
     queue = InstanceActor.start(context, singleton, behavior, token, mayAct, local);
     instance = Adapter.toTyped(queue.instance());
     local.proxy().tell(new SingletonProxy.Started(token, queue));

@@ -10,6 +10,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -18,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests when health names a singleton that its supervisor restarts with a back-off. */
+/** Tests when health names a singleton that its supervisor keeps restarting. */
 @Tag("slow")
 @Tag("pekko-internals")
 @ExtendWith(QuietLog.class)
@@ -73,6 +75,44 @@ class FailingSingletonTest {
         cluster.elapse(Duration.ofSeconds(1));
         assertThat(reporting(cluster)).hasSize(1);
       }
+    }
+  }
+
+  /** Gets a message each second, and uses the database at every n-th. */
+  private Behavior<String> restartedAtOnce(int everyNth) {
+    Behavior<String> worker =
+        Behaviors.withTimers(timers -> {
+          timers.startTimerAtFixedRate("work", Duration.ofSeconds(1));
+          AtomicInteger messages = new AtomicInteger();
+          return Behaviors.receiveMessage(work -> {
+            if (messages.incrementAndGet() % everyNth == 0) {
+              useDatabase();
+            }
+            return Behaviors.same();
+          });
+        });
+    return Behaviors.supervise(worker).onFailure(SupervisorStrategy.restart());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5})
+  void a_singleton_without_a_back_off_is_named_while_it_fails_soon_after_each_start(int everyNth) {
+    try (ApplicationCluster cluster = start(restartedAtOnce(everyNth))) {
+      cluster.expectError(IllegalStateException.class);
+      cluster.await("a report", LIMIT, () -> reporting(cluster).size() == 1);
+      assertThat(failures).isEqualTo(10);
+      isBroken = false;
+      cluster.elapse(Duration.ofSeconds(62));
+      assertThat(reporting(cluster)).isEmpty();
+    }
+  }
+
+  @Test
+  void a_singleton_without_a_back_off_is_not_named_for_some_bad_messages() {
+    try (ApplicationCluster cluster = start(restartedAtOnce(6))) {
+      cluster.expectError(IllegalStateException.class);
+      cluster.await("many failures", LIMIT, () -> failures == 12);
+      assertThat(reporting(cluster)).isEmpty();
     }
   }
 

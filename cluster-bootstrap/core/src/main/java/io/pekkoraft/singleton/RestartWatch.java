@@ -14,25 +14,40 @@ import org.apache.pekko.actor.typed.internal.RestartSupervisor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the counters when a supervisor inside a singleton's behavior waits to restart it. The actor
- * lives on during a back-off, so nothing else shows that it does no work.
+ * Tells the counters when a supervisor inside a singleton's behavior waits to restart it, or
+ * restarts it at nearly every message. The actor lives on, so nothing else shows that it does no
+ * work.
  */
-final class BackOffWatch extends BehaviorInterceptor<Object, Object> {
+final class RestartWatch extends BehaviorInterceptor<Object, Object> {
   /** The supervisor's field that is set from a failure until the restart. */
-  private static final @Nullable Field RESTARTING =
-      Stream.of(RestartSupervisor.class.getDeclaredFields())
-          .filter(field -> field.getName().endsWith("restartingInProgress"))
-          .filter(Field::trySetAccessible)
-          .findAny()
-          .orElse(null);
+  private static final @Nullable Field RESTARTING = supervisorField("restartingInProgress");
+
+  /** The field that gets a new object at each restart without a back-off or a limit. */
+  private static final @Nullable Field DEADLINE = supervisorField("deadline");
+
+  /** An instance that gets more messages than this between two restarts does some work. */
+  private static final int MESSAGES_OF_WORK = 5;
+
+  private static final int RESTARTS_WITHOUT_WORK = 10;
 
   private final SingletonCounters counters;
   private final List<RestartSupervisor<?, ?>> supervisors = new ArrayList<>();
   private boolean isWaiting;
+  private @Nullable Object deadline;
+  private long messages;
+  private long restartsWithoutWork;
 
-  BackOffWatch(SingletonCounters counters) {
+  RestartWatch(SingletonCounters counters) {
     super(Object.class);
     this.counters = counters;
+  }
+
+  private static @Nullable Field supervisorField(String name) {
+    return Stream.of(RestartSupervisor.class.getDeclaredFields())
+        .filter(field -> field.getName().endsWith(name))
+        .filter(Field::trySetAccessible)
+        .findAny()
+        .orElse(null);
   }
 
   @Override
@@ -44,6 +59,7 @@ final class BackOffWatch extends BehaviorInterceptor<Object, Object> {
   @Override
   public Behavior<Object> aroundReceive(
       TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+    messages++;
     return inspected(target.apply(context, message), context);
   }
 
@@ -58,11 +74,24 @@ final class BackOffWatch extends BehaviorInterceptor<Object, Object> {
     if (started instanceof InterceptorImpl<?, ?>) {
       findSupervisors(started);
     }
-    if (isWaiting != isRestarting()) {
+    if (isWaiting != (firstValue(RESTARTING) != null)) {
       isWaiting = !isWaiting;
       counters.backsOff(isWaiting);
     }
+    countRestart(firstValue(DEADLINE));
     return started;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Two restarts may have equal deadlines.
+  private void countRestart(@Nullable Object newest) {
+    if (newest != deadline) {
+      deadline = newest;
+      restartsWithoutWork = messages > MESSAGES_OF_WORK ? 1 : restartsWithoutWork + 1;
+      messages = 0;
+      if (restartsWithoutWork >= RESTARTS_WITHOUT_WORK) {
+        counters.keepsFailing();
+      }
+    }
   }
 
   private void findSupervisors(Behavior<?> outermost) {
@@ -76,12 +105,13 @@ final class BackOffWatch extends BehaviorInterceptor<Object, Object> {
     }
   }
 
-  private boolean isRestarting() {
+  private @Nullable Object firstValue(@Nullable Field field) {
     for (RestartSupervisor<?, ?> supervisor : supervisors) {
-      if (RESTARTING != null && ValueClass.read(RESTARTING, supervisor) != null) {
-        return true;
+      Object value = field == null ? null : ValueClass.read(field, supervisor);
+      if (value != null) {
+        return value;
       }
     }
-    return false;
+    return null;
   }
 }
