@@ -70,7 +70,6 @@ final class ReplicatedMachine<S>
   private final RoundTripCheck roundTrip;
   private final ValueDigests digests;
   private final ClassLoader loader;
-  private final byte[] emptyState;
   private final Set<Class<?>> watchedQueries = new HashSet<>();
 
   /** The classes of queries whose handler has changed the state. It is not run again. */
@@ -98,6 +97,12 @@ final class ReplicatedMachine<S>
    */
   private boolean isInUse;
 
+  /**
+   * The bytes that the state was read from, until it is in use. They are written in its place,
+   * because before its first entry a member could not undo a change by the serializer.
+   */
+  private byte[] emptyState;
+
   private boolean hasManyKeys;
 
   /**
@@ -119,9 +124,6 @@ final class ReplicatedMachine<S>
     state = asState(values.read(STATE, emptyState));
     digests = new ValueDigests(() -> state, serializer);
     String start = "'" + name + "' cannot start: ";
-    // The first write of the definition's own object may still fill it, but that of a copy must
-    // not.
-    var unused = serializer.write(start + STATE, state, () -> values.write(STATE, state));
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
     onFinding =
         system.settings().setup().get(StrictStates.class).map(test -> test.onFinding).orElse(null);
@@ -418,6 +420,9 @@ final class ReplicatedMachine<S>
   }
 
   private byte[] wholeState() {
+    if (!isInUse) {
+      return reply(values.read(STATE, emptyState));
+    }
     try {
       return serializer.write(STATE, state, () -> reply(state));
     } catch (UnserializableException e) {
@@ -481,7 +486,7 @@ final class ReplicatedMachine<S>
   private CapturedState serialized() throws IOException {
     byte[] bytes;
     try {
-      bytes = roundTrip.write(state);
+      bytes = isInUse ? roundTrip.write(state) : emptyState;
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -511,6 +516,7 @@ final class ReplicatedMachine<S>
     try {
       state = asState(values.read(STATE, bytes));
       isInUse = wasInUse;
+      emptyState = wasInUse ? emptyState : bytes;
       isRestored = wasInUse;
       roundTrip.restored();
     } catch (UnserializableException e) {

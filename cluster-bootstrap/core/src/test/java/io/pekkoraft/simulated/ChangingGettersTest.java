@@ -213,6 +213,7 @@ final class ChangingGettersTest {
         Arguments.of("Line.memo", (Supplier<Order>) WithMemos::new),
         Arguments.of("WithFlag.stale", (Supplier<Order>) WithFlag::new),
         Arguments.of("WithTable.lengths", (Supplier<Order>) WithTable::new),
+        Arguments.of("Counting.calls", (Supplier<Order>) Counting::new),
         Arguments.of("Items.items", (Supplier<Order>) Draining::new));
   }
 
@@ -233,6 +234,7 @@ final class ChangingGettersTest {
   void all_members_answer_correctly_and_name_the_field(String field, Supplier<Order> empty) {
     try (ThreeMembers group = new ThreeMembers(kit(empty).toleratingLossyStates())) {
       group.cluster.expectError(IllegalStateException.class);
+      assertThat(group.ask("b", any -> ref("b").state()).letters()).isZero();
       assertThat(add(group, "tea")).isEqualTo(3);
       assertAllAreReadyWith(group, 3);
       assertThat(add(group, "cake")).isEqualTo(7);
@@ -278,12 +280,6 @@ final class ChangingGettersTest {
 
   private Throwable failureOfWholeRead(ThreeMembers group) {
     return group.ask("b", any -> ref("b").state(ReadConsistency.local()).handle((s, e) -> e));
-  }
-
-  @Test
-  void a_state_does_not_start_if_each_write_changes_it_even_while_it_is_empty() {
-    assertThatThrownBy(() -> new ThreeMembers(kit(Counting::new)).close())
-        .hasStackTraceContaining("cannot start: the state " + CHANGED + ", in Counting.calls");
   }
 
   @Test
