@@ -39,9 +39,9 @@ public final class ChangedBuild {
   public static final String PAST_DIFFERS =
       "if you have just changed the code, stop the rollout, and go back to the earlier build. Then"
           + " make the change in a new version of the state machine. The state machine may also not"
-          + " be deterministic. If you mean to change confirmed results, raise"
-          + " pekko-raft.results-revision on all members. Skip no command, and empty no data"
-          + " directory"
+          + " be deterministic, or a query may have changed its state. After correcting that, or if"
+          + " you mean to change confirmed results, raise pekko-raft.results-revision on all"
+          + " members. Skip no command, and empty no data directory"
           + PAGE;
 
   private ChangedBuild() {}

@@ -14,6 +14,7 @@ import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.values.Remedies;
 import io.pekkoraft.values.ValueDigest.OfSameObject;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -66,7 +67,7 @@ final class ReplicatedMachine<S>
   private final Handlers<S> handlers;
   private final boolean appliesQuickly;
   private final SerializedValues values;
-  private final SerializerWatch serializer = new SerializerWatch();
+  private final SerializerWatch serializer;
   private final RoundTripCheck roundTrip;
   private final ValueDigests digests;
   private final ClassLoader loader;
@@ -118,6 +119,7 @@ final class ReplicatedMachine<S>
     values = new SerializedValues(system);
     loader = system.dynamicAccess().classLoader();
     watch = new StateWatch(TimeAndChance.of(system)::monotonicNanos);
+    serializer = new SerializerWatch(values);
     roundTrip = new RoundTripCheck(name, values, serializer);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
     emptyState = values.writeEmptyState(name, empty);
@@ -424,7 +426,7 @@ final class ReplicatedMachine<S>
       return reply(values.read(STATE, emptyState));
     }
     try {
-      return serializer.write(STATE, state, () -> reply(state));
+      return serializer.write(state, () -> reply(state));
     } catch (UnserializableException e) {
       ChangedByReaderException change = serializer.takeChange();
       if (change != null) {
@@ -451,9 +453,8 @@ final class ReplicatedMachine<S>
 
   private static String changedBy(Class<?> query) {
     return ("the handler of the query %s has changed the state, so this member refuses that query."
-            + " Let the handler only read, declare the field of a cache transient, or make the"
-            + " query a command")
-        .formatted(query.getName());
+            + " Let the handler only read, or make the query a command. %s")
+        .formatted(query.getName(), Remedies.CACHE);
   }
 
   @Override

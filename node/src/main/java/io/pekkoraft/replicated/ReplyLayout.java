@@ -154,14 +154,9 @@ final class ReplyLayout {
     if (isRefused(reply)) {
       return REFUSED;
     }
-    if (!isReplied(reply) || SerializedValues.mayBeCompressed(reply, 1)) {
+    if (!isReplied(reply) || SerializedBytes.mayBeCompressed(reply, 1)) {
       return reply.length == 0 ? 0 : reply[0];
     }
-    long sum = 0;
-    for (byte one : reply) {
-      long mixed = (one + 129) * 0x9E3779B97F4A7C15L;
-      sum += (mixed ^ (mixed >>> 29)) * 0xBF58476D1CE4E5B9L;
-    }
-    return sum;
+    return SerializedBytes.withoutOrder(reply);
   }
 }

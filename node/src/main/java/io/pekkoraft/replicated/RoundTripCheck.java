@@ -78,7 +78,7 @@ final class RoundTripCheck {
   /** Serializes the state like {@link SerializedValues#writeState}, and records a failure. */
   byte[] write(Object state) {
     try {
-      byte[] bytes = serializer.write(STATE, state, () -> values.writeState(STATE, state, changes));
+      byte[] bytes = serializer.write(state, () -> values.writeState(STATE, state, changes));
       lastBytes = bytes.length;
       finding = "";
       return bytes;

@@ -1,15 +1,16 @@
 package io.pekkoraft.replicated;
 
-import com.esotericsoftware.kryo.kryo5.io.Input;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.values.ChangedValueException;
 import io.pekkoraft.values.ChangesInPlace;
+import io.pekkoraft.values.Remedies;
 import io.pekkoraft.values.UnchangedValues;
 import java.io.NotSerializableException;
 import java.lang.reflect.Modifier;
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.DisabledJavaSerializer;
@@ -40,12 +41,6 @@ final class SerializedValues {
       return getCause() instanceof ChangedValueException;
     }
   }
-
-  /** The size above which Pekko's JSON serializer compresses by default. */
-  private static final int COMPRESSED_ABOVE = 32 * 1024;
-
-  private static final int GZIP_MAGIC = 0x1F8B08;
-  private static final int LZ4_MAGIC = 0x87D96DF6;
 
   private final Serialization serialization;
   private final Codec<Object> codec;
@@ -112,7 +107,7 @@ final class SerializedValues {
     return writeAndCompare(
         "the command",
         command,
-        copy -> {
+        (copy, bytes) -> {
           if (!hasHandler.test(copy)) {
             throw new ClassCastException("it comes back as a " + copy.getClass().getName());
           }
@@ -123,13 +118,43 @@ final class SerializedValues {
   /** Serializes a state, and checks that its copy can replace it. */
   byte[] writeState(String role, Object state, ChangesInPlace changes) {
     return writeAndCompare(
-        role, state, copy -> UnchangedValues.requireSameState(state, copy, changes));
+        role,
+        state,
+        (copy, bytes) -> {
+          Set<String> lost = UnchangedValues.requireSameState(state, copy, changes);
+          if (!lost.isEmpty() && hasOtherGetters(state, bytes, copy)) {
+            throw new ChangedValueException(
+                state.getClass(),
+                Set.of(
+                    ("a getter returns something else without the transient %s. %s. If the value"
+                            + " may be lost, mark its getter with @JsonIgnore")
+                        .formatted(String.join(", ", lost), Remedies.CACHE)));
+          }
+        });
   }
 
-  private byte[] writeAndCompare(String role, Object value, Consumer<Object> comparison) {
+  /**
+   * Returns whether the getters of a copy return other values, which shows in what Jackson writes.
+   * Nothing follows if the state itself is written differently each time, as with a getter that
+   * reads a clock.
+   */
+  private boolean hasOtherGetters(Object state, byte[] bytes, Object copy) {
+    if (!serialization.findSerializerFor(state).getClass().getName().contains(".jackson")) {
+      return false;
+    }
+    long written = SerializedBytes.ofContent(bytes);
+    OptionalLong ofCopy =
+        UserCode.call(
+            () -> OptionalLong.of(SerializedBytes.ofContent(codec.toBytes(copy))),
+            thrown -> OptionalLong.empty());
+    return !ofCopy.equals(OptionalLong.of(written))
+        && SerializedBytes.ofContent(codec.toBytes(state)) == written;
+  }
+
+  private byte[] writeAndCompare(String role, Object value, BiConsumer<Object, byte[]> comparison) {
     byte[] bytes = write(role, value);
     try {
-      comparison.accept(codec.fromBytes(bytes));
+      comparison.accept(codec.fromBytes(bytes), bytes);
       return bytes;
     } catch (ChangedValueException e) {
       throw changed(role, e);
@@ -165,22 +190,6 @@ final class SerializedValues {
               e)
           : e;
     }
-  }
-
-  /**
-   * Returns whether a value is compressed, or so large that Pekko's Jackson serializers would
-   * compress it by default. Equal values may then have quite different bytes on different members.
-   *
-   * @param offset the position in {@code bytes} at which the output of {@link #write} begins
-   */
-  static boolean mayBeCompressed(byte[] bytes, int offset) {
-    Input input = new Input(bytes);
-    input.setPosition(offset + Integer.BYTES);
-    int manifestBytes = input.readVarInt(true);
-    int start = input.position() + manifestBytes;
-    int length = bytes.length - start;
-    int magic = length < Integer.BYTES ? 0 : ByteBuffer.wrap(bytes).getInt(start);
-    return length > COMPRESSED_ABOVE || magic >>> 8 == GZIP_MAGIC || magic == LZ4_MAGIC;
   }
 
   /**

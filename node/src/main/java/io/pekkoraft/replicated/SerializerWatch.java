@@ -1,9 +1,10 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.ChangedByReaderException;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import io.pekkoraft.values.FieldDigests;
-import java.util.List;
+import io.pekkoraft.values.Remedies;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,35 +16,53 @@ import org.jspecify.annotations.Nullable;
  * attempt would cost another replay of a log that only grows.
  */
 final class SerializerWatch {
+  private static final String STATE = "the state";
+
+  private final SerializedValues values;
   private volatile @Nullable String refusal;
   private @Nullable ChangedByReaderException unreported;
+
+  SerializerWatch(SerializedValues values) {
+    this.values = values;
+  }
 
   /**
    * Runs code that serializes the state.
    *
-   * @param role names the state in the message
    * @throws UnserializableException also if this call or an earlier one has changed the state
    */
-  byte[] write(String role, Object state, Supplier<byte[]> writing) {
+  byte[] write(Object state, Supplier<byte[]> writing) {
     requireNoRefusal();
     FieldDigests before = new FieldDigests(state);
     try {
       return writing.get();
     } finally {
-      refuseIfChanged(role, before.changedIn(state));
+      requireUnchanged(state, before);
     }
   }
 
-  private void refuseIfChanged(String role, List<String> fields) {
-    if (!fields.isEmpty()) {
-      String why =
-          ("%s is changed by serializing it, in %s. A getter, equals or hashCode must only read."
-                  + " Declare the fields of a cache transient, or mark the getter with @JsonIgnore")
-              .formatted(role, String.join(", ", fields));
-      unreported = new ChangedByReaderException(why);
-      refusal = why;
-      requireNoRefusal();
+  /** A cache may be filled. But a field that the next write changes again only looks like one. */
+  private void requireUnchanged(Object state, FieldDigests before) {
+    FieldDigests after = new FieldDigests(state);
+    if (!after.hasDataOf(before)) {
+      refuse(after.changesSince(before));
+    } else if (!after.hasCachesOf(before)) {
+      UserCode.run(() -> values.write(STATE, state), reportedByFirstWrite -> {});
+      FieldDigests again = new FieldDigests(state);
+      if (!again.hasDataOf(after) || !again.hasCachesOf(after)) {
+        refuse(again.changesSince(after));
+      }
     }
+  }
+
+  private void refuse(String fields) {
+    String why =
+        ("the state is changed by serializing it, in %s. A getter, equals or hashCode must only"
+                + " read. Give a method that changes data a name without get or is. %s")
+            .formatted(fields, Remedies.CACHE);
+    unreported = new ChangedByReaderException(why);
+    refusal = why;
+    requireNoRefusal();
   }
 
   private void requireNoRefusal() {

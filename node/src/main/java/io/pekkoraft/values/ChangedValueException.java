@@ -11,7 +11,7 @@ public final class ChangedValueException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
   private static final int DIFFERENCES_SHOWN = 3;
 
-  ChangedValueException(Class<?> type, Collection<String> differences) {
+  public ChangedValueException(Class<?> type, Collection<String> differences) {
     super(
         "%s would be changed by its serializer: %s"
             .formatted(

@@ -108,6 +108,9 @@ final class CopyComparison {
   /** The fields of a state that were taken for caches, and that members compare all the same. */
   private final Set<String> doubtful = new LinkedHashSet<>();
 
+  /** The transient fields that the copy does not have as the value does. */
+  private final Set<String> transients = new LinkedHashSet<>();
+
   private long compared;
 
   private CopyComparison(@Nullable ChangesInPlace changes, @Nullable CopyComparison outer) {
@@ -119,11 +122,14 @@ final class CopyComparison {
    * Returns the differences, each with the path of its field and a remedy.
    *
    * @param changes the changes of a state, or null for a value that nobody changes any more
+   * @param lost gets the transient fields that the copy lacks, which are no differences
    */
-  static Set<String> differences(Object value, Object copy, @Nullable ChangesInPlace changes) {
+  static Set<String> differences(
+      Object value, Object copy, @Nullable ChangesInPlace changes, Set<String> lost) {
     CopyComparison comparison = new CopyComparison(changes, null);
     comparison.compare(
         value, copy, new Place(null, value.getClass().getSimpleName(), 0, false, false));
+    lost.addAll(comparison.transients);
     // A member that reads such a copy from its snapshot would be contradicted.
     boolean hasOtherDigest =
         comparison.found.isEmpty()
@@ -313,6 +319,10 @@ final class CopyComparison {
           doubtful.add(
               place.at(field.getName()).path() + " comes back with another value. " + AS_STORED);
         }
+      } else if (changes != null
+          && transients.size() < MAX_DIFFERENCES
+          && !Objects.equals(ValueClass.read(field, value), ValueClass.read(field, copy))) {
+        transients.add(value.getClass().getSimpleName() + "." + field.getName());
       }
     }
   }

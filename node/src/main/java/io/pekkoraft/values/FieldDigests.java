@@ -8,42 +8,57 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The {@link ValueDigest} of a value, with the share of each field, so that a change has a name.
+ * The digests of each field in one value, so that a change of that value has a name. Unlike the
+ * {@link ValueDigest} that members compare, they cover caches, and the order of ordered sets and
+ * maps.
  */
 public final class FieldDigests {
   private static final int MAX_NAMES = 8;
   private static final long[] ABSENT = {0};
 
   private final Map<Field, long[]> sums = new IdentityHashMap<>();
-  private final long whole;
+  private final Class<?> type;
+  private final long data;
+  private long caches;
 
   public FieldDigests(Object value) {
+    type = value.getClass();
     // The application's own collections may throw, which must not stop the group.
-    whole = UserCode.call(() -> ValueDigest.of(value, this::add), thrown -> ValueDigest.UNKNOWN);
+    data = UserCode.call(() -> ValueDigest.of(value, this), thrown -> ValueDigest.UNKNOWN);
   }
 
-  private void add(Field field, long content) {
+  void add(Field field, long content) {
     sums.computeIfAbsent(field, any -> new long[1])[0] += content;
   }
 
-  /**
-   * Returns the names of the fields that have changed, and of those that contain them. The list is
-   * empty only if the value has kept its digest.
-   */
-  public List<String> changedIn(Object value) {
-    FieldDigests now = new FieldDigests(value);
-    if (now.whole == whole) {
-      return List.of();
-    }
+  void addCache(Field field, long content) {
+    add(field, content);
+    caches += content;
+  }
+
+  public boolean hasDataOf(FieldDigests earlier) {
+    return data == earlier.data || isEitherUnknown(earlier);
+  }
+
+  public boolean hasCachesOf(FieldDigests earlier) {
+    return caches == earlier.caches || isEitherUnknown(earlier);
+  }
+
+  private boolean isEitherUnknown(FieldDigests other) {
+    return data == ValueDigest.UNKNOWN || other.data == ValueDigest.UNKNOWN;
+  }
+
+  /** Names the fields that have changed, and those that contain them. */
+  public String changesSince(FieldDigests earlier) {
     List<String> names =
-        Stream.concat(sums.keySet().stream(), now.sums.keySet().stream())
-            .filter(field -> sumOf(field) != now.sumOf(field))
+        Stream.concat(sums.keySet().stream(), earlier.sums.keySet().stream())
+            .filter(field -> sumOf(field) != earlier.sumOf(field))
             .map(field -> field.getDeclaringClass().getSimpleName() + "." + field.getName())
             .distinct()
             .sorted()
             .limit(MAX_NAMES)
             .toList();
-    return names.isEmpty() ? List.of(value.getClass().getSimpleName()) : names;
+    return names.isEmpty() ? type.getSimpleName() : String.join(", ", names);
   }
 
   private long sumOf(Field field) {

@@ -6,18 +6,20 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 
 /** Tells the programmer how to make a value survive its serializer. */
-final class Remedies {
+public final class Remedies {
+  /** A transient flag that says "compute it" would be false in a member that has been restored. */
+  public static final String CACHE =
+      "Keep a cache in a transient field without a flag, and compute it whenever it is null";
+
   static final String DECLARE =
       "Declare it with the class that its readers rely on, or use @JsonDeserialize(as = ...)";
   static final String DECLARE_OR_COPY =
       DECLARE + ". If the order does not matter, use a HashSet or a HashMap";
-  static final String KEEP =
-      "Make the serializer write and read it, or mark it as transient if it is only a cache";
+  static final String KEEP = "Make the serializer write and read it. " + CACHE;
   static final String KEEP_ORDER = "Make the serializer keep the order, or use a List";
   static final String NATURAL_ORDER =
       "Use keys or elements whose natural order is the one that you need";
-  static final String AS_STORED =
-      "Give it the value that its serializer stores, or make it transient if it is a cache";
+  static final String AS_STORED = "Give it the value that its serializer stores. " + CACHE;
   static final String NO_FALLBACK =
       "Give it that value. If its getter returns a fallback, you can also rename the getter so that"
           + " Jackson does not call it";

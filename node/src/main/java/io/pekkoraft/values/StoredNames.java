@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param fields the stored fields that members compare, and those that a getter computes
  * @param possibleCaches the stored fields that may be computed on demand. Those that the class
  *     exposes as data are in {@code fields} too
+ * @param uncompared the stored fields that members do not compare
  */
-record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
+record StoredNames(
+    long type, List<Named> fields, List<Field> possibleCaches, List<Field> uncompared) {
   /**
    * @param isLazy whether the field's getter computes it on demand, so that members ignore it
    * @param ifNull the default that the getter assigns or returns for null. Jackson stores that
@@ -62,7 +64,8 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
 
   private static StoredNames constant(Class<?> type, String name) {
     Stream<Field> field = Stream.of(type.getFields()).filter(one -> one.getName().equals(name));
-    return new StoredNames(ValueDigest.ofText(property(field).orElse(name)), List.of(), List.of());
+    return new StoredNames(
+        ValueDigest.ofText(property(field).orElse(name)), List.of(), List.of(), List.of());
   }
 
   private static StoredNames inspect(Object value) {
@@ -72,6 +75,7 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
         kind.hasEquals() && kind.fields().stream().anyMatch(one -> is(Modifier.FINAL, one));
     List<Named> fields = new ArrayList<>();
     List<Field> caches = new ArrayList<>();
+    List<Field> uncompared = new ArrayList<>();
     for (Field field : kind.fields()) {
       String name = property(places(field)).orElse(field.getName());
       if (is(Modifier.TRANSIENT, field) || isIgnored(type, field, name)) {
@@ -83,13 +87,17 @@ record StoredNames(long type, List<Named> fields, List<Field> possibleCaches) {
       }
       if (!mayBeCache || isExposed(field) || hasPlainAccessor(type, field)) {
         fields.add(named(type, field, ValueDigest.ofText(inAnyStyle(name))));
+      } else {
+        uncompared.add(field);
       }
     }
+    fields.stream().filter(Named::isLazy).map(Named::field).forEach(uncompared::add);
     String own = fields.isEmpty() && !type.isSynthetic() ? type.getSimpleName() : "";
     return new StoredNames(
         ValueDigest.ofText(subtypeName(type).or(() -> defaultName(type)).orElse(own)),
         List.copyOf(fields),
-        List.copyOf(caches));
+        List.copyOf(caches),
+        List.copyOf(uncompared));
   }
 
   private static Named named(Class<?> type, Field field, long name) {

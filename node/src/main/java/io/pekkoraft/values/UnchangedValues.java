@@ -2,9 +2,11 @@ package io.pekkoraft.values;
 
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.callback.UserCode;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +97,9 @@ public final class UnchangedValues {
   private void requireSame(Object value, Object copy) {
     Decision decision = decisionFor(value);
     Set<String> found =
-        decision.isPlain && value.equals(copy) ? Set.of() : differences(value, copy, null);
+        decision.isPlain && value.equals(copy)
+            ? Set.of()
+            : differences(value, copy, null, new HashSet<>());
     if (decision.samplesLeft > 0 || !found.isEmpty()) {
       decision.record(found.isEmpty());
     }
@@ -105,12 +109,15 @@ public final class UnchangedValues {
   /**
    * Compares a state with its copy, which must also behave like it when handlers change it.
    *
-   * @throws ChangedValueException if they differ
+   * @return the transient fields that the copy lacks
+   * @throws ChangedValueException if they differ otherwise
    */
-  public static void requireSameState(Object state, Object copy, ChangesInPlace changes) {
-    Set<String> found = differences(state, copy, changes);
+  public static Set<String> requireSameState(Object state, Object copy, ChangesInPlace changes) {
+    Set<String> lost = new TreeSet<>();
+    Set<String> found = differences(state, copy, changes, lost);
     changes.finishCheck();
     requireNone(state, found);
+    return lost;
   }
 
   private static void requireNone(Object value, Set<String> differences) {
@@ -120,9 +127,9 @@ public final class UnchangedValues {
   }
 
   private static Set<String> differences(
-      Object value, Object copy, @Nullable ChangesInPlace changes) {
+      Object value, Object copy, @Nullable ChangesInPlace changes, Set<String> lost) {
     return UserCode.call(
-        () -> LargeStack.call(() -> CopyComparison.differences(value, copy, changes)),
+        () -> LargeStack.call(() -> CopyComparison.differences(value, copy, changes, lost)),
         thrown -> { // an equals or hashCode of the application has failed, which proves no change
           LOG.debug("a {} cannot be compared with its copy", value.getClass().getName(), thrown);
           return Set.of();

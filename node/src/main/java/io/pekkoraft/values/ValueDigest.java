@@ -22,11 +22,11 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SequencedCollection;
 import java.util.UUID;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.ObjLongConsumer;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import scala.Enumeration;
@@ -69,7 +69,7 @@ public final class ValueDigest {
   private long parts;
   private boolean isTooDeep;
   private boolean isOfSameObject;
-  private @Nullable ObjLongConsumer<Field> onField;
+  private @Nullable FieldDigests byField;
 
   private long filled;
   private long details;
@@ -101,10 +101,10 @@ public final class ValueDigest {
     return new ValueDigest(MAX_PARTS).digest(value);
   }
 
-  /** Also reports what each field of each object adds to the digest. */
-  static long of(Object value, ObjLongConsumer<Field> onField) {
+  /** Also reports the content of each field, and lets every order count that a class promises. */
+  static long of(Object value, FieldDigests byField) {
     ValueDigest digest = new ValueDigest(MAX_PARTS);
-    digest.onField = onField;
+    digest.byField = byField;
     return digest.digest(value);
   }
 
@@ -202,9 +202,14 @@ public final class ValueDigest {
         Object counted = held == null && !isOfSameObject ? field.ifNull() : held;
         long content = ofField(counted, field.field(), path, depth);
         sum += content == 0 ? 0 : mix(field.name() + content);
-        if (onField != null) {
-          onField.accept(field.field(), content);
+        if (byField != null) {
+          byField.add(field.field(), content);
         }
+      }
+    }
+    if (byField != null) {
+      for (Field cache : names.uncompared()) {
+        byField.addCache(cache, digest(ValueClass.read(cache, value), path, depth));
       }
     }
     // A new field with a default fills an empty state, which must not change the state's size.
@@ -344,10 +349,12 @@ public final class ValueDigest {
   private long ofElements(
       Collection<?> elements, boolean isOrdered, @Nullable Path path, int depth) {
     parts += elements.size();
+    boolean hasOrder =
+        isOrdered || isOfSameObject || (byField != null && elements instanceof SequencedCollection);
     long sum = 0;
     for (var next = elements.iterator(); !hasGivenUp() && next.hasNext(); ) {
       long element = digest(next.next(), path, depth) + 1;
-      sum = isOrdered || isOfSameObject ? mix(sum + mix(element)) : sum + mix(element);
+      sum = hasOrder ? mix(sum + mix(element)) : sum + mix(element);
     }
     return sum;
   }

@@ -48,8 +48,13 @@ class CopyComparisonTest {
 
   private final ChangesInPlace changes = new ChangesInPlace();
 
+  private static Set<String> differences(
+      Object value, Object copy, @Nullable ChangesInPlace changes) {
+    return CopyComparison.differences(value, copy, changes, new HashSet<>());
+  }
+
   private String found(Object state, Object copy) {
-    Set<String> found = CopyComparison.differences(new Box(state), new Box(copy), changes);
+    Set<String> found = differences(new Box(state), new Box(copy), changes);
     changes.finishCheck();
     return String.join("\n", found);
   }
@@ -133,7 +138,7 @@ class CopyComparisonTest {
     stored.payers = stored.getPayers();
     stored.notes = stored.getNotes();
 
-    assertThat(CopyComparison.differences(new Order(), stored, null))
+    assertThat(differences(new Order(), stored, null))
         .map(difference -> difference.substring(0, difference.indexOf(',')))
         .containsExactly("Order.due is null", "Order.payers is null");
     assertThat(found(new Order(), stored))
@@ -187,14 +192,14 @@ class CopyComparisonTest {
   @Test
   void a_message_needs_only_the_order_that_it_has() {
     Set<Integer> one = new LinkedHashSet<>(List.of(1));
-    assertThat(CopyComparison.differences(one, new HashSet<>(one), null)).isEmpty();
+    assertThat(differences(one, new HashSet<>(one), null)).isEmpty();
     Map<String, Integer> anyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     anyCase.put("a", 1);
-    assertThat(CopyComparison.differences(anyCase, new LinkedHashMap<>(anyCase), null)).hasSize(1);
+    assertThat(differences(anyCase, new LinkedHashMap<>(anyCase), null)).hasSize(1);
 
     Set<Integer> two = new LinkedHashSet<>(List.of(2, 1));
     Two copy = new Two(new LinkedHashSet<>(two), new HashSet<>(two));
-    assertThat(CopyComparison.differences(new Two(two, two), copy, null).toString())
+    assertThat(differences(new Two(two, two), copy, null).toString())
         .contains("Two.right", "loses its order");
   }
 

@@ -19,9 +19,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -132,6 +135,104 @@ final class ChangingGettersTest {
     }
   }
 
+  /** The getter reads another field, so members take the counter for a cache. */
+  static final class Stepping extends Items {
+    private int step = 2;
+    private int last;
+
+    public int getLast() {
+      last += step;
+      return last;
+    }
+  }
+
+  static final class Rotating extends Items {
+    private final LinkedHashSet<String> workers = new LinkedHashSet<>();
+
+    public @Nullable String getNextWorker() {
+      if (workers.isEmpty()) {
+        return null;
+      }
+      workers.add(workers.removeFirst());
+      return workers.getLast();
+    }
+
+    @Override
+    public void add(String item) {
+      super.add(item);
+      workers.addAll(List.of("a", "b", "c"));
+    }
+  }
+
+  /** A member that has read this from a snapshot would never compute the sum. */
+  static final class WithLostFlag extends Items {
+    private transient boolean stale;
+    private transient int sum;
+
+    public int getTotal() {
+      if (stale) {
+        sum = letters();
+        stale = false;
+      }
+      return sum;
+    }
+
+    @Override
+    public void add(String item) {
+      super.add(item);
+      stale = true;
+    }
+  }
+
+  static class WithTransientCache extends Items {
+    final Set<String> kinds = new HashSet<>(1024);
+
+    // docs: begin cache
+    private transient @Nullable Integer sum; // each change of the items sets it to null
+
+    public int getTotal() {
+      if (sum == null) {
+        sum = items.stream().mapToInt(String::length).sum();
+      }
+      return sum;
+    }
+
+    // docs: end
+
+    @Override
+    public void add(String item) {
+      super.add(item);
+      kinds.addAll(List.of("coffee", "tea", "water", "milk"));
+      sum = null;
+    }
+  }
+
+  /** The static counter stands for a clock. */
+  static final class WithAge extends WithTransientCache {
+    private static long now;
+
+    public long getAge() {
+      return now++;
+    }
+  }
+
+  static final class WithStoredCache extends Items {
+    private @Nullable Integer total;
+
+    public int getTotal() {
+      if (total == null) {
+        total = letters();
+      }
+      return total;
+    }
+
+    @Override
+    public void add(String item) {
+      super.add(item);
+      total = null;
+    }
+  }
+
   /** Drains only when the test says so, which is never during a command. */
   static final class DrainingLater extends Items {
     static boolean drains;
@@ -155,7 +256,7 @@ final class ChangingGettersTest {
 
   record Letters() implements Query<Integer>, Ledger.Json {}
 
-  private static final class Orders extends Replicated<Order> {
+  private final class Orders extends Replicated<Order> {
     private final Supplier<Order> empty;
 
     Orders(Supplier<Order> empty) {
@@ -171,7 +272,7 @@ final class ChangingGettersTest {
     @Override
     protected Handlers<Order> handlers() {
       return newHandlers()
-          .onQuery(Letters.class, (order, letters) -> order.letters())
+          .onQuery(Letters.class, (order, letters) -> read(order))
           .onCommand(
               Add.class,
               (order, add) -> {
@@ -182,6 +283,12 @@ final class ChangingGettersTest {
   }
 
   private final Map<String, ReplicatedRef<Order>> refs = new HashMap<>();
+  private @Nullable Order lastRead;
+
+  private int read(Order order) {
+    lastRead = order;
+    return order.letters();
+  }
 
   private ApplicationTestKit kit(Supplier<Order> empty) {
     return ApplicationTestKit.of(system ->
@@ -214,6 +321,8 @@ final class ChangingGettersTest {
         Arguments.of("WithFlag.stale", (Supplier<Order>) WithFlag::new),
         Arguments.of("WithTable.lengths", (Supplier<Order>) WithTable::new),
         Arguments.of("Counting.calls", (Supplier<Order>) Counting::new),
+        Arguments.of("Stepping.last", (Supplier<Order>) Stepping::new),
+        Arguments.of("Rotating.workers", (Supplier<Order>) Rotating::new),
         Arguments.of("Items.items", (Supplier<Order>) Draining::new));
   }
 
@@ -282,13 +391,51 @@ final class ChangingGettersTest {
     return group.ask("b", any -> ref("b").state(ReadConsistency.local()).handle((s, e) -> e));
   }
 
-  @Test
-  void a_default_that_a_getter_puts_into_the_empty_state_is_no_change() {
-    try (ThreeMembers group = new ThreeMembers(kit(WithDefault::new))) {
+  /** Pekko compresses the JSON of the larger state. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 50_000})
+  void no_snapshot_is_written_of_a_state_whose_getter_needs_a_transient_field(int letters) {
+    try (ThreeMembers group = new ThreeMembers(kit(WithLostFlag::new).toleratingLossyStates())) {
+      add(group, "x".repeat(letters));
+      Throwable failure = group.ask("b", member -> member.snapshot(TIMEOUT).handle((s, e) -> e));
+      assertThat(failure).hasMessageContaining("WithLostFlag.sum");
+      group.restartAll();
+      assertAllAreReadyWith(group, letters);
+      assertThat(group.status("b").reason()).contains("no snapshot", "whenever it is null");
+    }
+  }
+
+  static Stream<Supplier<Order>> harmlessShapes() {
+    return Stream.of(WithDefault::new, WithTransientCache::new, WithAge::new, WithStoredCache::new);
+  }
+
+  @ParameterizedTest
+  @MethodSource("harmlessShapes")
+  void a_default_and_a_cache_that_is_computed_when_it_is_null_are_no_change(Supplier<Order> empty) {
+    try (ThreeMembers group = new ThreeMembers(kit(empty))) {
       add(group, "tea");
+      add(group, "x".repeat(50_000));
       group.ask("b", member -> member.snapshot(TIMEOUT));
-      assertAllAreReadyWith(group, 3);
+      assertAllAreReadyWith(group, 50_003);
       assertThat(group.status("b").reason()).isEmpty();
+    }
+  }
+
+  @Test
+  void a_rebuild_also_undoes_an_earlier_change_that_the_member_has_recorded_as_its_past() {
+    try (ThreeMembers group = new ThreeMembers(kit(DrainingLater::new).toleratingLossyStates())) {
+      group.cluster.expectError(RuntimeException.class);
+      add(group, "tea");
+      add(group, "cake");
+      group.ask("b", any -> ref("b").read(new Letters()));
+      Objects.requireNonNull(lastRead).add("as by a query that the member had no time to watch");
+      group.cluster.elapse(Duration.ofSeconds(3));
+
+      DrainingLater.drains = true;
+      assertThat(failureOfWholeRead(group)).hasMessageContaining(CHANGED);
+      assertAllAreReadyWith(group, 7);
+    } finally {
+      DrainingLater.drains = false;
     }
   }
 }
