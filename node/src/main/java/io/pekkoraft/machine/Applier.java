@@ -380,7 +380,6 @@ public final class Applier {
 
   private NodeCommand stopToRebuild(ChangedByReaderException changed) {
     stopped = String.valueOf(changed.getMessage());
-    history.doubtPast();
     return new NodeCommand.StateMachineFailed(appliedIndex, changed);
   }
 

@@ -49,7 +49,6 @@ public final class ResultHistory {
   private int running;
   private boolean holdsToPast;
   private long foreignIndex = -1;
-  private boolean isPastInDoubt;
 
   /** The last index at which the whole state was hashed outside the running hash, or 0. */
   private long notedIndex;
@@ -125,18 +124,6 @@ public final class ResultHistory {
       forget();
     }
     resume(index, chainHash);
-    if (isPastInDoubt) {
-      isPastInDoubt = false;
-      dropFrom(index + 1);
-    }
-  }
-
-  /**
-   * Lets the next replay replace the past, which may include changes by queries that were not
-   * watched. Does nothing during a replay, because the rest of the past may be another build's.
-   */
-  synchronized void doubtPast() {
-    isPastInDoubt = newest == first + count - 1;
   }
 
   /** Begins a new origin. */

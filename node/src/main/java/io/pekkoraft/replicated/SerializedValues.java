@@ -126,8 +126,8 @@ final class SerializedValues {
             throw new ChangedValueException(
                 state.getClass(),
                 Set.of(
-                    ("a getter returns something else without the transient %s. %s. If the value"
-                            + " may be lost, mark its getter with @JsonIgnore")
+                    ("a getter of its copy returns something else, perhaps for lack of %s. %s. Then"
+                            + " mark the getter with @JsonIgnore")
                         .formatted(String.join(", ", lost), Remedies.CACHE)));
           }
         });

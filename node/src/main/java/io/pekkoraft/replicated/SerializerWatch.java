@@ -41,15 +41,17 @@ final class SerializerWatch {
     }
   }
 
-  /** A cache may be filled. But a field that the next write changes again only looks like one. */
+  /**
+   * An empty cache may be filled. A counter looks like one, but the next write changes it again.
+   */
   private void requireUnchanged(Object state, FieldDigests before) {
     FieldDigests after = new FieldDigests(state);
-    if (!after.hasDataOf(before)) {
+    if (!after.extend(before)) {
       refuse(after.changesSince(before));
-    } else if (!after.hasCachesOf(before)) {
+    } else if (!after.haveCachesOf(before)) {
       UserCode.run(() -> values.write(STATE, state), reportedByFirstWrite -> {});
       FieldDigests again = new FieldDigests(state);
-      if (!again.hasDataOf(after) || !again.hasCachesOf(after)) {
+      if (!again.extend(after)) {
         refuse(again.changesSince(after));
       }
     }

@@ -108,8 +108,8 @@ final class CopyComparison {
   /** The fields of a state that were taken for caches, and that members compare all the same. */
   private final Set<String> doubtful = new LinkedHashSet<>();
 
-  /** The transient fields that the copy does not have as the value does. */
-  private final Set<String> transients = new LinkedHashSet<>();
+  /** The transient fields and the caches in which the copy may differ. */
+  private final Set<Field> skipped = new HashSet<>(0);
 
   private long compared;
 
@@ -122,14 +122,17 @@ final class CopyComparison {
    * Returns the differences, each with the path of its field and a remedy.
    *
    * @param changes the changes of a state, or null for a value that nobody changes any more
-   * @param lost gets the transient fields that the copy lacks, which are no differences
+   * @param lost gets the transient fields and caches that the copy may lack, which are no
+   *     differences
    */
   static Set<String> differences(
       Object value, Object copy, @Nullable ChangesInPlace changes, Set<String> lost) {
     CopyComparison comparison = new CopyComparison(changes, null);
     comparison.compare(
         value, copy, new Place(null, value.getClass().getSimpleName(), 0, false, false));
-    lost.addAll(comparison.transients);
+    for (Field field : comparison.skipped) {
+      lost.add(field.getDeclaringClass().getSimpleName() + "." + field.getName());
+    }
     // A member that reads such a copy from its snapshot would be contradicted.
     boolean hasOtherDigest =
         comparison.found.isEmpty()
@@ -305,25 +308,29 @@ final class CopyComparison {
     boolean isEqual = place.isEqual() || (hasOwnEquals && value.equals(copy));
     boolean isRecord = !type.isMutable() && place.parent() != null;
     for (Field field : type.fields()) {
-      if (!Modifier.isTransient(field.getModifiers()) || (hasOwnEquals && !isEqual)) {
-        Object mine = ValueClass.read(field, value);
-        Object copied = ValueClass.read(field, copy);
-        if (!isEqual
-            || !mayBeCache(field, mine, copied)
-            || gainsValue(value, field, mine, copied)) {
-          compare(mine, copied, place.at(field.getName(), isEqual, isRecord));
-        } else if (changes != null
-            && doubtful.size() < MAX_DIFFERENCES
-            && !Objects.deepEquals(mine, copied)
+      Object mine = ValueClass.read(field, value);
+      Object copied = ValueClass.read(field, copy);
+      if (Modifier.isTransient(field.getModifiers()) && (!hasOwnEquals || isEqual)) {
+        skip(field, mine, copied);
+      } else if (!isEqual
+          || !mayBeCache(field, mine, copied)
+          || gainsValue(value, field, mine, copied)) {
+        compare(mine, copied, place.at(field.getName(), isEqual, isRecord));
+      } else if (changes != null && !Objects.deepEquals(mine, copied)) {
+        skip(field, mine, copied);
+        if (doubtful.size() < MAX_DIFFERENCES
             && StoredNames.ofClass(value).compared(field).isPresent()) {
           doubtful.add(
               place.at(field.getName()).path() + " comes back with another value. " + AS_STORED);
         }
-      } else if (changes != null
-          && transients.size() < MAX_DIFFERENCES
-          && !Objects.equals(ValueClass.read(field, value), ValueClass.read(field, copy))) {
-        transients.add(value.getClass().getSimpleName() + "." + field.getName());
       }
+    }
+  }
+
+  /** Calls no {@code equals} of the application, because a field may refer to the whole state. */
+  private void skip(Field field, @Nullable Object mine, @Nullable Object copied) {
+    if (!(field.getType().isPrimitive() ? Objects.equals(mine, copied) : isSame(mine, copied))) {
+      skipped.add(field);
     }
   }
 

@@ -2,9 +2,11 @@ package io.pekkoraft.values;
 
 import io.pekkoraft.callback.UserCode;
 import java.lang.reflect.Field;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -17,9 +19,12 @@ public final class FieldDigests {
   private static final long[] ABSENT = {0};
 
   private final Map<Field, long[]> sums = new IdentityHashMap<>();
+
+  /** The contents of the caches that are not null, 0, false or empty. */
+  private final Map<Field, Set<Long>> filled = new IdentityHashMap<>();
+
   private final Class<?> type;
   private final long data;
-  private long caches;
 
   public FieldDigests(Object value) {
     type = value.getClass();
@@ -33,19 +38,25 @@ public final class FieldDigests {
 
   void addCache(Field field, long content) {
     add(field, content);
-    caches += content;
+    if (content != 0) {
+      filled.computeIfAbsent(field, any -> new HashSet<>()).add(content);
+    }
   }
 
-  public boolean hasDataOf(FieldDigests earlier) {
-    return data == earlier.data || isEitherUnknown(earlier);
+  /** Returns whether nothing has changed, except that empty caches may have been filled. */
+  public boolean extend(FieldDigests earlier) {
+    if (data == ValueDigest.UNKNOWN || earlier.data == ValueDigest.UNKNOWN) {
+      return true;
+    }
+    return data == earlier.data
+        && earlier.filled.entrySet().stream()
+            .allMatch(
+                was -> filled.getOrDefault(was.getKey(), Set.of()).containsAll(was.getValue()));
   }
 
-  public boolean hasCachesOf(FieldDigests earlier) {
-    return caches == earlier.caches || isEitherUnknown(earlier);
-  }
-
-  private boolean isEitherUnknown(FieldDigests other) {
-    return data == ValueDigest.UNKNOWN || other.data == ValueDigest.UNKNOWN;
+  public boolean haveCachesOf(FieldDigests earlier) {
+    return Stream.concat(filled.keySet().stream(), earlier.filled.keySet().stream())
+        .allMatch(field -> sumOf(field) == earlier.sumOf(field));
   }
 
   /** Names the fields that have changed, and those that contain them. */

@@ -109,7 +109,7 @@ public final class UnchangedValues {
   /**
    * Compares a state with its copy, which must also behave like it when handlers change it.
    *
-   * @return the transient fields that the copy lacks
+   * @return the transient fields and caches that the copy may lack
    * @throws ChangedValueException if they differ otherwise
    */
   public static Set<String> requireSameState(Object state, Object copy, ChangesInPlace changes) {

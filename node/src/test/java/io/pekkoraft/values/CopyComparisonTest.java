@@ -59,6 +59,26 @@ class CopyComparisonTest {
     return String.join("\n", found);
   }
 
+  static final class Part {
+    final transient Object owner =
+        new Object() {
+          @Override
+          public boolean equals(@Nullable Object other) {
+            throw new AssertionError("each part would compare the whole state again");
+          }
+
+          @Override
+          public int hashCode() {
+            return 0;
+          }
+        };
+  }
+
+  @Test
+  void the_content_of_a_transient_field_is_not_compared() {
+    assertThat(found(new Part(), new Part())).isEmpty();
+  }
+
   /** Equals any other seat with its number. */
   static final class Seat {
     final int number = 1;

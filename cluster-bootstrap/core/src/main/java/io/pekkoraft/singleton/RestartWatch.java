@@ -91,6 +91,9 @@ final class RestartWatch extends BehaviorInterceptor<Object, Object> {
       if (restartsWithoutWork >= RESTARTS_WITHOUT_WORK) {
         counters.keepsFailing();
       }
+    } else if (messages > MESSAGES_OF_WORK && restartsWithoutWork >= RESTARTS_WITHOUT_WORK) {
+      restartsWithoutWork = 0;
+      counters.worksAgain();
     }
   }
 

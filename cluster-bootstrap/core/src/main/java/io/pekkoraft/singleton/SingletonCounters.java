@@ -114,6 +114,10 @@ final class SingletonCounters {
     failingUntilNanos = nanoTime.getAsLong() + GIVEN_UP_AGAIN_NANOS;
   }
 
+  void worksAgain() {
+    failingUntilNanos = nanoTime.getAsLong();
+  }
+
   /**
    * Returns true if no instance has been known for the given time, the instance has waited so long
    * for restarts, or it keeps failing. An instance that has stopped itself may have finished its

@@ -4,6 +4,7 @@ import static io.pekkoraft.simulated.ThreeMembers.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.PekkoRaft;
@@ -29,10 +30,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -146,6 +147,39 @@ final class ChangingGettersTest {
     }
   }
 
+  static final class Clearing extends Items {
+    private boolean changed;
+
+    public boolean isChanged() {
+      boolean was = changed;
+      changed = false;
+      return was;
+    }
+
+    @Override
+    public void add(String item) {
+      super.add(item);
+      changed = true;
+    }
+  }
+
+  /** Each write moves the cursor, but only until it has reached the end. */
+  static final class WithCursor extends Items {
+    private int next;
+
+    public int getNext() {
+      next = Math.min(next + 1, items.size());
+      return next;
+    }
+
+    @Override
+    public void add(String item) {
+      super.add(item);
+      super.add("");
+      next++;
+    }
+  }
+
   static final class Rotating extends Items {
     private final LinkedHashSet<String> workers = new LinkedHashSet<>();
 
@@ -184,20 +218,71 @@ final class ChangingGettersTest {
     }
   }
 
-  static class WithTransientCache extends Items {
-    final Set<String> kinds = new HashSet<>(1024);
-
-    // docs: begin cache
-    private transient @Nullable Integer sum; // each change of the items sets it to null
+  static final class WithIgnoredFlag extends Items {
+    @JsonIgnore private boolean stale;
+    @JsonIgnore private int sum;
 
     public int getTotal() {
-      if (sum == null) {
-        sum = items.stream().mapToInt(String::length).sum();
+      if (stale) {
+        sum = letters();
+        stale = false;
       }
       return sum;
     }
 
+    @Override
+    public void add(String item) {
+      super.add(item);
+      stale = true;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof WithIgnoredFlag order && order.letters() == letters();
+    }
+
+    @Override
+    public int hashCode() {
+      return letters();
+    }
+  }
+
+  static final class AsInTheManual extends Items {
+    // docs: begin cache
+    private transient @Nullable List<String> sorted; // each change of the items sets it to null
+
+    @JsonIgnore
+    public List<String> getSorted() {
+      if (sorted == null) {
+        sorted = items.stream().sorted().toList();
+      }
+      return sorted;
+    }
+
     // docs: end
+
+    @Override
+    public void add(String item) {
+      super.add(item);
+      sorted = null;
+    }
+
+    @Override
+    public int letters() {
+      return String.join("", getSorted()).length();
+    }
+  }
+
+  static class WithTransientCache extends Items {
+    final Set<String> kinds = new HashSet<>(1024);
+    private transient @Nullable Integer sum;
+
+    public int getTotal() {
+      if (sum == null) {
+        sum = letters();
+      }
+      return sum;
+    }
 
     @Override
     public void add(String item) {
@@ -256,7 +341,7 @@ final class ChangingGettersTest {
 
   record Letters() implements Query<Integer>, Ledger.Json {}
 
-  private final class Orders extends Replicated<Order> {
+  private static final class Orders extends Replicated<Order> {
     private final Supplier<Order> empty;
 
     Orders(Supplier<Order> empty) {
@@ -272,7 +357,7 @@ final class ChangingGettersTest {
     @Override
     protected Handlers<Order> handlers() {
       return newHandlers()
-          .onQuery(Letters.class, (order, letters) -> read(order))
+          .onQuery(Letters.class, (order, letters) -> order.letters())
           .onCommand(
               Add.class,
               (order, add) -> {
@@ -283,12 +368,6 @@ final class ChangingGettersTest {
   }
 
   private final Map<String, ReplicatedRef<Order>> refs = new HashMap<>();
-  private @Nullable Order lastRead;
-
-  private int read(Order order) {
-    lastRead = order;
-    return order.letters();
-  }
 
   private ApplicationTestKit kit(Supplier<Order> empty) {
     return ApplicationTestKit.of(system ->
@@ -323,6 +402,8 @@ final class ChangingGettersTest {
         Arguments.of("Counting.calls", (Supplier<Order>) Counting::new),
         Arguments.of("Stepping.last", (Supplier<Order>) Stepping::new),
         Arguments.of("Rotating.workers", (Supplier<Order>) Rotating::new),
+        Arguments.of("Clearing.changed", (Supplier<Order>) Clearing::new),
+        Arguments.of("WithCursor.next", (Supplier<Order>) WithCursor::new),
         Arguments.of("Items.items", (Supplier<Order>) Draining::new));
   }
 
@@ -393,12 +474,14 @@ final class ChangingGettersTest {
 
   /** Pekko compresses the JSON of the larger state. */
   @ParameterizedTest
-  @ValueSource(ints = {3, 50_000})
-  void no_snapshot_is_written_of_a_state_whose_getter_needs_a_transient_field(int letters) {
-    try (ThreeMembers group = new ThreeMembers(kit(WithLostFlag::new).toleratingLossyStates())) {
+  @CsvSource({"3, false", "50000, false", "3, true"})
+  void no_snapshot_is_written_of_a_state_whose_getter_needs_a_lost_field(
+      int letters, boolean isIgnored) {
+    Supplier<Order> empty = isIgnored ? WithIgnoredFlag::new : WithLostFlag::new;
+    try (ThreeMembers group = new ThreeMembers(kit(empty).toleratingLossyStates())) {
       add(group, "x".repeat(letters));
       Throwable failure = group.ask("b", member -> member.snapshot(TIMEOUT).handle((s, e) -> e));
-      assertThat(failure).hasMessageContaining("WithLostFlag.sum");
+      assertThat(failure).hasMessageContaining("Flag.sum");
       group.restartAll();
       assertAllAreReadyWith(group, letters);
       assertThat(group.status("b").reason()).contains("no snapshot", "whenever it is null");
@@ -406,7 +489,12 @@ final class ChangingGettersTest {
   }
 
   static Stream<Supplier<Order>> harmlessShapes() {
-    return Stream.of(WithDefault::new, WithTransientCache::new, WithAge::new, WithStoredCache::new);
+    return Stream.of(
+        AsInTheManual::new,
+        WithDefault::new,
+        WithTransientCache::new,
+        WithAge::new,
+        WithStoredCache::new);
   }
 
   @ParameterizedTest
@@ -418,24 +506,6 @@ final class ChangingGettersTest {
       group.ask("b", member -> member.snapshot(TIMEOUT));
       assertAllAreReadyWith(group, 50_003);
       assertThat(group.status("b").reason()).isEmpty();
-    }
-  }
-
-  @Test
-  void a_rebuild_also_undoes_an_earlier_change_that_the_member_has_recorded_as_its_past() {
-    try (ThreeMembers group = new ThreeMembers(kit(DrainingLater::new).toleratingLossyStates())) {
-      group.cluster.expectError(RuntimeException.class);
-      add(group, "tea");
-      add(group, "cake");
-      group.ask("b", any -> ref("b").read(new Letters()));
-      Objects.requireNonNull(lastRead).add("as by a query that the member had no time to watch");
-      group.cluster.elapse(Duration.ofSeconds(3));
-
-      DrainingLater.drains = true;
-      assertThat(failureOfWholeRead(group)).hasMessageContaining(CHANGED);
-      assertAllAreReadyWith(group, 7);
-    } finally {
-      DrainingLater.drains = false;
     }
   }
 }

@@ -102,7 +102,7 @@ class FailingSingletonTest {
       cluster.await("a report", LIMIT, () -> reporting(cluster).size() == 1);
       assertThat(failures).isEqualTo(10);
       isBroken = false;
-      cluster.elapse(Duration.ofSeconds(62));
+      cluster.elapse(Duration.ofSeconds(7));
       assertThat(reporting(cluster)).isEmpty();
     }
   }
