@@ -164,9 +164,9 @@ public interface RaftGroup extends RaftClient {
    *
    * @param timeout how long to wait for the state, as for {@link #snapshot}. It does not limit the
    *     time for writing the backup
-   * @return a stage with the backup, in the format that {@code docs/format.md} describes. Reading
-   *     the stream blocks, and the caller must close it. The stage fails in the same way as the one
-   *     returned by {@link #snapshot}
+   * @return a stage with the backup, in the format that {@code docs/internals/format.md} describes.
+   *     Reading the stream blocks, and the caller must close it. The stage fails in the same way as
+   *     the one returned by {@link #snapshot}
    */
   default CompletionStage<InputStream> backup(Duration timeout) {
     return CompletableFuture.failedFuture(

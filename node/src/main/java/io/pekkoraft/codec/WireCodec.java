@@ -20,7 +20,8 @@ final class WireCodec {
   static final byte MAGIC = 'R';
 
   /**
-   * This version never changes. New fields are appended to a message instead; see docs/format.md.
+   * This version never changes. New fields are appended to a message instead; see
+   * docs/internals/format.md.
    */
   static final int VERSION = 3;
 

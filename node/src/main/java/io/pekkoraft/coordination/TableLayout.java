@@ -14,8 +14,8 @@ import java.util.function.BiFunction;
 
 /**
  * Encodes the commands, results and snapshots of the {@link CoordinationTable}; {@code
- * docs/format.md} lists the fields. Commands and snapshots are stored on disk, so all earlier
- * versions must stay readable.
+ * docs/internals/format.md} lists the fields. Commands and snapshots are stored on disk, so all
+ * earlier versions must stay readable.
  */
 final class TableLayout {
   private static final byte COMMAND_MAGIC = 'C';

@@ -342,7 +342,7 @@ public final class ProtocolState {
 
   // --- snapshots
 
-  /** Writes the format described under "Snapshot files" in {@code docs/format.md}. */
+  /** Writes the format described under "Snapshot files" in {@code docs/internals/format.md}. */
   public void write(OutputStream to) throws IOException {
     DataOutputStream out = new DataOutputStream(to);
     writeBeforeKeys(out);

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of replies; see "Replicated state" in {@code docs/format.md}. */
+/** The bytes of replies; see "Replicated state" in {@code docs/internals/format.md}. */
 final class ReplyLayout {
   private static final byte REPLIED = (byte) 0xD0;
   private static final byte REFUSED = (byte) 0xD1;

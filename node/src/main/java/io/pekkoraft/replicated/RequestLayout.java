@@ -3,7 +3,9 @@ package io.pekkoraft.replicated;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The bytes of commands and queries; see "Replicated state" in {@code docs/format.md}. */
+/**
+ * The bytes of commands and queries; see "Replicated state" in {@code docs/internals/format.md}.
+ */
 final class RequestLayout {
   private static final byte PROBE = (byte) 0xC0;
   private static final byte COMMAND = (byte) 0xC1;

@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Encodes commands, queries and answers, as described in {@code docs/format.md}. Commands are
- * stored in logs, so every released format must stay readable.
+ * Encodes commands, queries and answers, as described in {@code docs/internals/format.md}. Commands
+ * are stored in logs, so every released format must stay readable.
  */
 @InternalApi
 public final class Layout {

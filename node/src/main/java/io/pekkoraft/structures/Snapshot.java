@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Encodes the state as length-prefixed records, as described in {@code docs/format.md}. An end
- * marker lets an enclosing state machine append its own data.
+ * Encodes the state as length-prefixed records, as described in {@code docs/internals/format.md}.
+ * An end marker lets an enclosing state machine append its own data.
  *
  * @param changed the index of the last log entry that changed a key or a lock
  */

@@ -11,9 +11,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encodes the frames of a connection, as described in {@code docs/format.md}. The first byte gives
- * the frame's type. Handshake messages use the {@link Frame} layout, which all versions can read.
- * No other frame is read until both processes have agreed on a version.
+ * Encodes the frames of a connection, as described in {@code docs/internals/format.md}. The first
+ * byte gives the frame's type. Handshake messages use the {@link Frame} layout, which all versions
+ * can read. No other frame is read until both processes have agreed on a version.
  */
 final class Frames {
   /**

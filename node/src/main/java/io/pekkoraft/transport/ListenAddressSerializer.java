@@ -6,7 +6,7 @@ import io.pekkoraft.codec.FrameSerializer;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.Limits;
 
-/** Serializes {@link ListenAddressStatement} as described in {@code docs/format.md}. */
+/** Serializes {@link ListenAddressStatement} as described in {@code docs/internals/format.md}. */
 public final class ListenAddressSerializer extends FrameSerializer {
 
   public ListenAddressSerializer() {

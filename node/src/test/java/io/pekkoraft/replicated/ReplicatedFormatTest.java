@@ -14,8 +14,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the format described under "Replicated state" in {@code docs/format.md}. Logs and snapshots
- * store these bytes, so the expected values must never change.
+ * Tests the format described under "Replicated state" in {@code docs/internals/format.md}. Logs and
+ * snapshots store these bytes, so the expected values must never change.
  */
 class ReplicatedFormatTest {
   private static final ActorTestKit PEKKO = ActorTestKit.create();

@@ -56,7 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that the wire format stays compatible between versions. {@code
  * src/test/compatibility/wire.txt} has an example of every message as the current build encodes it,
  * and {@code -Draft.wire.record=true} regenerates that file. Each release has a frozen copy. {@code
- * docs/format.md} lists the permitted changes.
+ * docs/internals/format.md} lists the permitted changes.
  */
 class WireTest {
   private static final String FILE = "wire.txt";
@@ -133,7 +133,7 @@ class WireTest {
     assertThat(today)
         .as(
             "-Draft.wire.record=true records the new encoding; first read 'Side by side' in"
-                + " docs/format.md")
+                + " docs/internals/format.md")
         .isEqualTo(read(RECORDED));
   }
 

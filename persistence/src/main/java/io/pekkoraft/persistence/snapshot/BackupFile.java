@@ -23,8 +23,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes backup files of a group's state ({@code docs/format.md}, "Backups"). A backup
- * gets its final name only when it is complete and durable, and is used only if it is intact.
+ * Reads and writes backup files of a group's state ({@code docs/internals/format.md}, "Backups"). A
+ * backup gets its final name only when it is complete and durable, and is used only if it is
+ * intact.
  */
 public final class BackupFile {
   /** The suffix of a backup that is being written. */

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The list at the beginning of a snapshot that consists of files (docs/format.md, "Lists of
- * files"). For a transfer between members, such a snapshot is one range of bytes: this list,
+ * The list at the beginning of a snapshot that consists of files (docs/internals/format.md, "Lists
+ * of files"). For a transfer between members, such a snapshot is one range of bytes: this list,
  * followed by the content of each file. The list contains the hash of each file, so the hash of the
  * list covers the whole range.
  */

@@ -7,9 +7,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trailer of a snapshot file ({@code docs/format.md}, "Snapshot files"). It has a checksum for
- * each chunk, so that each part of the file can be verified separately. Files in the oldest format
- * have no trailer.
+ * The trailer of a snapshot file ({@code docs/internals/format.md}, "Snapshot files"). It has a
+ * checksum for each chunk, so that each part of the file can be verified separately. Files in the
+ * oldest format have no trailer.
  */
 @SuppressWarnings("ArrayRecordComponent") // trailers are never compared by content
 record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {

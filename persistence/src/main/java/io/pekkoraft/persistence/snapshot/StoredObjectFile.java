@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the file of a stored snapshot ({@code docs/format.md}, "Stored snapshots"). Only
- * the serialized object and one chunk are held in memory.
+ * Reads and writes the file of a stored snapshot ({@code docs/internals/format.md}, "Stored
+ * snapshots"). Only the serialized object and one chunk are held in memory.
  */
 final class StoredObjectFile {
   static final long MAGIC = 0x50525354534E4150L; // "PRSTSNAP"

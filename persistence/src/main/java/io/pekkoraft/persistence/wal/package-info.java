@@ -9,7 +9,7 @@
  *   <li>{@code store}: the open log, with its writer and its background maintenance.
  *   <li>{@code recovery}: verifies the log when it is opened, and salvages a damaged one.
  *   <li>{@code index}: records where each event that has not been deleted is stored.
- *   <li>{@code format}: the bytes on disk, as specified in {@code docs/format.md}.
+ *   <li>{@code format}: the bytes on disk, as specified in {@code docs/internals/format.md}.
  * </ul>
  */
 @InternalApi

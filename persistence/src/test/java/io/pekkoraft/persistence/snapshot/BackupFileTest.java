@@ -33,7 +33,7 @@ class BackupFileTest {
           STATE.length,
           HexFormat.of().formatHex(SnapshotFiles.sha256().digest(STATE)));
 
-  /** Format 1 as specified in {@code docs/format.md}. It must never change. */
+  /** Format 1 as specified in {@code docs/internals/format.md}. It must never change. */
   private static final String FIRST_FORMAT =
       """
       pekko-raft backup, format 1

@@ -10,7 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes and reads a {@link RecordedBuild}; see "Files of the test kit" in {@code docs/format.md}.
+ * Writes and reads a {@link RecordedBuild}; see "Files of the test kit" in {@code
+ * docs/internals/format.md}.
  */
 final class RecordingText {
   private static final String FORMAT = "format 1";

@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * A directory with one backup of each group, and its manifest ({@code docs/format.md}, "Sets of
- * backups"). The manifest is written last, so a directory without one is unfinished.
+ * A directory with one backup of each group, and its manifest ({@code docs/internals/format.md},
+ * "Sets of backups"). The manifest is written last, so a directory without one is unfinished.
  *
  * @param isComplete whether the set has all partitions of the journal, from one point in time
  * @param groups the backups, by group name

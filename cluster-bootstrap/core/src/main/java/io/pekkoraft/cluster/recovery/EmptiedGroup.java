@@ -98,7 +98,7 @@ public final class EmptiedGroup {
   /**
    * If this group is a partition of the journal, returns the epochs that the surviving versions of
    * the placement table list for it. The table is stored as text, and each command in the placement
-   * group's log contains the whole table ({@code docs/format.md}).
+   * group's log contains the whole table ({@code docs/internals/format.md}).
    */
   private List<Long> epochsIn(Part table) throws IOException {
     List<byte[]> texts = new ArrayList<>();

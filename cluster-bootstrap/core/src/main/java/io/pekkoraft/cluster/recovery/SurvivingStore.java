@@ -56,7 +56,7 @@ final class SurvivingStore {
 
   /**
    * Returns the log position of the last commit of the journal's store, whose layout is in
-   * docs/format.md. The result is empty if there is none, or if it is damaged. Blocks.
+   * docs/internals/format.md. The result is empty if there is none, or if it is damaged. Blocks.
    */
   static Optional<StatePosition> position(Path data, Part part) {
     try (Stream<Path> files = Files.list(path(data, part.group().group(), part.incarnation()))) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes administration requests and replies. The first byte is the type; see
- * docs/format.md.
+ * docs/internals/format.md.
  */
 final class AdminCodec {
   /** The format version, which must be increased when an existing layout changes. */

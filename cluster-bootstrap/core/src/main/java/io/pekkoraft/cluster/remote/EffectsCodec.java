@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes and decodes {@link RemoteQuestion.Effects} and its answer; see docs/format.md. */
+/**
+ * Encodes and decodes {@link RemoteQuestion.Effects} and its answer; see docs/internals/format.md.
+ */
 final class EffectsCodec {
   static final int EFFECTS = 50;
 

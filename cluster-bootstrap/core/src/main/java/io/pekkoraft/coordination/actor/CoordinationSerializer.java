@@ -29,8 +29,8 @@ import java.util.function.Function;
 
 /**
  * Serializes {@link Ping} and {@link CoordinatorReply} as a {@link Frame} with the magic {@code
- * 'S'} and version 2. The first byte of the body is the message type. {@code docs/format.md} lists
- * the fields.
+ * 'S'} and version 2. The first byte of the body is the message type. {@code
+ * docs/internals/format.md} lists the fields.
  */
 public final class CoordinationSerializer extends FrameSerializer {
   static final int MAX_VERSION_BYTES = 256;

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Serializes a {@link DowningEnvelope}. {@code docs/format.md} lists the fields. */
+/** Serializes a {@link DowningEnvelope}. {@code docs/internals/format.md} lists the fields. */
 public final class DowningSerializer extends FrameSerializer {
   private static final byte REPORT = 1;
   private static final byte VERDICT = 2;

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a {@link PlacementTable} in the text format that docs/format.md describes. */
+/** Writes a {@link PlacementTable} in the text format that docs/internals/format.md describes. */
 final class TableFormat {
   private static final KeyValueText LAYOUT = new KeyValueText("placement");
 

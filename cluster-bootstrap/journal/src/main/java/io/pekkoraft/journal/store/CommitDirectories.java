@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commits of a {@link RocksStore} on disk. Each is a directory {@code commit-N} that never
  * changes, and only the one with the highest number counts. A commit is built under another name
- * and renamed when all its files are durable. See docs/format.md. Not thread-safe.
+ * and renamed when all its files are durable. See docs/internals/format.md. Not thread-safe.
  */
 final class CommitDirectories {
   private static final String PREFIX = "commit-";

@@ -4,10 +4,10 @@ import java.util.Arrays;
 
 /**
  * The header of a batch, which is a group of records that are flushed together ({@code
- * docs/format.md}, "Batch"). The header records its own position, so a stale or misplaced header is
- * detected. It also records how far the log was durable before this batch. A batch is written only
- * after the previous one is flushed, so a valid header proves that all earlier batches were
- * durable.
+ * docs/internals/format.md}, "Batch"). The header records its own position, so a stale or misplaced
+ * header is detected. It also records how far the log was durable before this batch. A batch is
+ * written only after the previous one is flushed, so a valid header proves that all earlier batches
+ * were durable.
  *
  * @param length the size of the whole batch, a multiple of {@link #SECTOR}
  * @param zeroSectors the number of all-zero sectors in the batch, not counting its first sector

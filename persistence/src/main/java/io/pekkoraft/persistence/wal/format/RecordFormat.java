@@ -7,9 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layout of one record ({@code docs/format.md}, "Record"): a fixed header, the text fields
- * (persistence id, manifests and writer UUID), the payload, the metadata if any, and a CRC-32C over
- * all of it.
+ * The layout of one record ({@code docs/internals/format.md}, "Record"): a fixed header, the text
+ * fields (persistence id, manifests and writer UUID), the payload, the metadata if any, and a
+ * CRC-32C over all of it.
  */
 public final class RecordFormat {
   public static final int EVENT = 1;

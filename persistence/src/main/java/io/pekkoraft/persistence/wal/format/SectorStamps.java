@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Distinguishes the unwritten sectors of a segment from the written ones. In a new segment,
  * unwritten sectors are zeros. A recycled segment reuses the file of an old segment, and still
  * contains the old data. So a table after its header has a checksum of each old sector. That
- * checksum is called the sector's <em>stamp</em> ({@code docs/format.md}, "Stamps"). A sector looks
- * unwritten if it is all zeros or matches its stamp. Written sectors can look unwritten by
- * coincidence, so each batch header records how many of the batch's sectors look unwritten.
+ * checksum is called the sector's <em>stamp</em> ({@code docs/internals/format.md}, "Stamps"). A
+ * sector looks unwritten if it is all zeros or matches its stamp. Written sectors can look
+ * unwritten by coincidence, so each batch header records how many of the batch's sectors look
+ * unwritten.
  *
  * <p>The table is loaded lazily. Not thread-safe.
  */

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Corrupts one bit, several nearby bits or a whole sector in one of a member's files. A sector is
  * never zeroed or reverted to its old contents. At the end of the log, a zeroed or reverted sector
- * would look exactly like a write that never reached the disk (see {@code docs/format.md}).
+ * would look exactly like a write that never reached the disk (see {@code
+ * docs/internals/format.md}).
  */
 public final class DiskDamage {
   private static final int SECTOR = 512;
