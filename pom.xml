@@ -869,6 +869,30 @@
                 <excludes>
                   <!-- Such a state gets no snapshot, and this kit needs snapshots. -->
                   <exclude>io.pekkoraft.testkit.RaftTestKit#toleratingLossyStates()</exclude>
+                  <!-- 0.6.0 had deprecated these. -->
+                  <exclude>io.pekkoraft.cluster.PekkoRaft#start(java.lang.String,io.pekkoraft.api.StateMachine,java.util.function.Consumer)</exclude>
+                  <exclude>io.pekkoraft.message.PeerMessage$ForwardProposal#command()</exclude>
+                  <exclude>io.pekkoraft.message.PeerMessage$ForwardProposal#requestId()</exclude>
+                  <exclude>io.pekkoraft.message.PeerMessage$ForwardReply#outcome()</exclude>
+                  <exclude>io.pekkoraft.message.PeerMessage$ForwardReply#requestId()</exclude>
+                  <exclude>io.pekkoraft.structures.RaftLock#tryAcquire(java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.structures.RaftMap#put(java.lang.String,java.lang.Object,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.structures.RaftReference#set(java.lang.Object,java.time.Duration)</exclude>
+                  <!-- The manual of 0.6.0 showed none of these. -->
+                  <exclude>io.pekkoraft.api.Effect#Effect(long,int,byte[])</exclude>
+                  <exclude>io.pekkoraft.api.Leadership#Leadership(long,long,boolean,long,long)</exclude>
+                  <exclude>io.pekkoraft.cluster.PekkoRaft#PekkoRaft()</exclude>
+                  <exclude>io.pekkoraft.log.HardState#HardState(long,io.pekkoraft.log.NodeId,long,boolean)</exclude>
+                  <exclude>io.pekkoraft.message.NodeCommand$Applied</exclude>
+                  <exclude>io.pekkoraft.message.NodeCommand$Visitor</exclude>
+                  <exclude>io.pekkoraft.message.PeerMessage$Heartbeat#PeerMessage$Heartbeat(long,long,long,long,long,long,long,java.util.List,long)</exclude>
+                  <exclude>io.pekkoraft.message.PeerMessage$Visitor</exclude>
+                  <exclude>io.pekkoraft.role.SnapshotSettings#SnapshotSettings(java.lang.Long,java.time.Duration,int)</exclude>
+                  <exclude>io.pekkoraft.rules.AutopilotSettings#AutopilotSettings(java.time.Duration,java.time.Duration,int,java.time.Duration,java.util.List,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.structures.RaftMap$Entries#RaftMap$Entries(java.util.List,long,boolean)</exclude>
+                  <exclude>io.pekkoraft.testkit.Asked*</exclude>
+                  <exclude>io.pekkoraft.testkit.NodeUnderTest*</exclude>
+                  <exclude>io.pekkoraft.testkit.lease</exclude>
                 </excludes>
                 <overrideCompatibilityChangeParameters>
                   <!-- Said of every new class below a new interface. What is added to an offered interface is said of that one. -->

@@ -248,6 +248,16 @@
                   <path>${project.basedir}/server/target/pekko-raft-server-app-${project.version}.jar</path>
                 </configurationFile>
               </newVersions>
+              <parameter>
+                <overrideCompatibilityChangeParameters combine.children="append">
+                  <!-- The methods of PekkoRaft, which users cannot extend. -->
+                  <overrideCompatibilityChangeParameter>
+                    <compatibilityChange>METHOD_NOW_ABSTRACT</compatibilityChange>
+                    <binaryCompatible>true</binaryCompatible>
+                    <sourceCompatible>true</sourceCompatible>
+                  </overrideCompatibilityChangeParameter>
+                </overrideCompatibilityChangeParameters>
+              </parameter>
             </configuration>
           </plugin>
         </plugins>

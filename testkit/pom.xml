@@ -29,11 +29,7 @@
       <artifactId>pekko-raft-persistence</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
-    </dependency>
-    <dependency>
-      <!-- For contracts, which are tests to be extended: a project that extends them brings its own JUnit. -->
+      <!-- For the extensions of JUnit. A project that uses them brings its own. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <optional>true</optional>

@@ -1,6 +1,7 @@
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.RaftCommand;
+import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.compatibility.Shop;
 import io.pekkoraft.journal.JournalPlacement;
@@ -210,7 +211,8 @@ final class StoredJournals {
           });
     }
     String sets = Files.createDirectory(Path.of("sets")).toString();
-    if (RaftTool.run(System.out, "backup", sets, "--member", "shop@127.0.0.1:" + ports.get("a"))
+    Console console = new Console(System.getenv(), System.in, System.out, System.out);
+    if (RaftCommand.run(console, "backup", sets, "--member", "shop@127.0.0.1:" + ports.get("a"))
         != 0) {
       throw new IllegalStateException("raft backup has failed");
     }

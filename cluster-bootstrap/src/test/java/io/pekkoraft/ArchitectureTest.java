@@ -63,7 +63,6 @@ final class ArchitectureTest {
 
   private static final String ROOT = "io.pekkoraft.";
   private static final String TESTKIT = "io.pekkoraft.testkit..";
-  private static final String LEASE_CONTRACT = "io.pekkoraft.testkit.lease..";
   private static final String[] SERVER_AND_TOOLS = {
     "io.pekkoraft.bootstrap..", "io.pekkoraft.server..", "io.pekkoraft.cli.."
   };
@@ -269,18 +268,6 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage(TESTKIT);
-
-  /** The contract tests must work with any implementation of Pekko's lease interface. */
-  @ArchTest
-  static final ArchRule the_lease_contract_depends_on_no_implementation =
-      noClasses()
-          .that()
-          .resideInAPackage(LEASE_CONTRACT)
-          .should()
-          .dependOnClassesThat(
-              resideInAPackage("io.pekkoraft..")
-                  .and(not(resideInAPackage(LEASE_CONTRACT)))
-                  .and(not(type(StableApi.class))));
 
   // Public and internal types.
 

@@ -17,11 +17,6 @@ import io.pekkoraft.annotation.StableApi;
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Effect(long index, int number, byte[] content, long origin) {
 
-  /** Creates an effect whose origin is 0. */
-  public Effect(long index, int number, byte[] content) {
-    this(index, number, content, 0);
-  }
-
   /**
    * Returns an id that is unique in the group and stays the same each time this effect is carried
    * out. Use it to detect duplicates. If the origin is not 0, the id also stays unique after the

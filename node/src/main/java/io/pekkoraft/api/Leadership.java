@@ -50,16 +50,6 @@ public final class Leadership {
   private final LongSupplier beforeLeaseCheck;
 
   /**
-   * Creates a leadership whose {@code earlierLeasesNanos} is 0. A leader can grant leases to
-   * processes, such as the host of a singleton. After a transfer, the value 0 means that earlier
-   * leaders granted them for at most as long as this leader does.
-   */
-  public Leadership(
-      long term, long electedNanos, boolean byTransfer, long leaseNanos, long quorumSentNanos) {
-    this(term, electedNanos, byTransfer, 0, leaseNanos, quorumSentNanos);
-  }
-
-  /**
    * Creates a leadership. An application gets its instances from {@link RaftGroup#leadership}.
    *
    * @param electedNanos the time at which this member was elected
@@ -71,6 +61,7 @@ public final class Leadership {
    *     counted from the send time of the acknowledged message
    * @param quorumSentNanos the send time of the latest message that a majority acknowledged
    */
+  @InternalApi
   public Leadership(
       long term,
       long electedNanos,
@@ -181,12 +172,10 @@ public final class Leadership {
   }
 
   /**
-   * Records that a majority has acknowledged the message that was sent at {@code sentNanos}.
-   *
-   * @deprecated Only the member itself uses this method. It has no effect on an instance that the
-   *     application got from a member.
+   * Records that a majority has acknowledged the message that was sent at {@code sentNanos}. It has
+   * no effect on a view from {@link #shown}.
    */
-  @Deprecated
+  @InternalApi
   public void acknowledged(long sentNanos) {
     quorumSentNanos = sentNanos;
   }
@@ -198,12 +187,9 @@ public final class Leadership {
 
   /**
    * Ends this leadership. The member calls it before it does anything that allows another member to
-   * be elected.
-   *
-   * @deprecated Only the member itself uses this method. It has no effect on an instance that the
-   *     application got from a member.
+   * be elected. It has no effect on a view from {@link #shown}.
    */
-  @Deprecated
+  @InternalApi
   public void end() {
     over = true;
   }

@@ -36,13 +36,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     R onConnectionClosed(ConnectionClosed closed);
 
-    /**
-     * Called only in a group that may sleep, which means that it stops its heartbeats while it is
-     * idle. Visitors for such a group must override this method.
-     */
-    default R onContactChanged(ContactChanged changed) {
-      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + changed);
-    }
+    R onContactChanged(ContactChanged changed);
 
     R onSaidElsewhere(SaidElsewhere said);
 
@@ -73,21 +67,15 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     R onTakeSnapshot(TakeSnapshot take);
 
     @InternalApi
-    default R onTakeSnapshotThrough(TakeSnapshotThrough take) {
-      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + take);
-    }
+    R onTakeSnapshotThrough(TakeSnapshotThrough take);
 
     @InternalApi
-    default R onHoldWrites(HoldWrites hold) {
-      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + hold);
-    }
+    R onHoldWrites(HoldWrites hold);
 
     R onGetStatus(GetStatus get);
 
     @InternalApi
-    default R onGetFitFollowers(GetFitFollowers get) {
-      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + get);
-    }
+    R onGetFitFollowers(GetFitFollowers get);
 
     R onExplain(Explain asked);
   }
@@ -303,43 +291,6 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       boolean needsEpoch)
       implements NodeCommand {
 
-    /** Creates the message for a state without an epoch. */
-    public Applied(
-        long index,
-        long logTimeNanos,
-        long dueNanos,
-        long effectIndex,
-        int version,
-        int[] results,
-        long heldIndex,
-        long heldHash) {
-      this(
-          index,
-          logTimeNanos,
-          dueNanos,
-          effectIndex,
-          version,
-          results,
-          heldIndex,
-          heldHash,
-          0,
-          false);
-    }
-
-    /**
-     * Creates the message for a state that has no epoch, and whose store is not ahead of {@code
-     * index}.
-     */
-    public Applied(
-        long index,
-        long logTimeNanos,
-        long dueNanos,
-        long effectIndex,
-        int version,
-        int[] results) {
-      this(index, logTimeNanos, dueNanos, effectIndex, version, results, 0, 0);
-    }
-
     /** Creates the message for a state that does not use time. */
     public Applied(long index) {
       this(index, 0, Long.MAX_VALUE);
@@ -347,7 +298,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     /** Creates the message for a state that has no effects and is at version 1. */
     public Applied(long index, long logTimeNanos, long dueNanos) {
-      this(index, logTimeNanos, dueNanos, 0, 1, new int[0]);
+      this(index, logTimeNanos, dueNanos, 0, 1, new int[0], 0, 0, 0, false);
     }
 
     @Override

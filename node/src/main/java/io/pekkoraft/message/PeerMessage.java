@@ -106,34 +106,19 @@ public sealed interface PeerMessage extends Carried {
 
     R onNamesakes(AboutNamesakes message);
 
-    /**
-     * Called only in a group that may sleep, which means that it stops its heartbeats while it is
-     * idle. Visitors for such a group must override this method.
-     */
-    default R onSleep(AboutSleep message) {
-      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + message);
-    }
+    R onSleep(AboutSleep message);
 
     @InternalApi
-    default R onResignation(Resignation resignation) {
-      throw new UnsupportedOperationException(
-          getClass().getName() + " cannot handle " + resignation);
-    }
+    R onResignation(Resignation resignation);
 
     @InternalApi
-    default R onOutvoted(Outvoted verdict) {
-      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + verdict);
-    }
+    R onOutvoted(Outvoted verdict);
 
     @InternalApi
-    default R onLogEnd(LogEndReport end) {
-      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + end);
-    }
+    R onLogEnd(LogEndReport end);
 
     @InternalApi
-    default R onFlushNotice(FlushNotice notice) {
-      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + notice);
-    }
+    R onFlushNotice(FlushNotice notice);
   }
 
   // --- the Raft paper: Figures 2 and 13
@@ -328,30 +313,6 @@ public sealed interface PeerMessage extends Carried {
      * or has not received a reading of the receiver's clock.
      */
     public static final long NOTHING_PROVEN = Long.MIN_VALUE;
-
-    /** Creates the heartbeat of a group that keeps no log for absent members. */
-    public Heartbeat(
-        long term,
-        long commitIndex,
-        long sentNanos,
-        long transferId,
-        long electionTimeoutNanos,
-        long provenNanos,
-        long resultsThrough,
-        List<Integer> results,
-        long durableIndex) {
-      this(
-          term,
-          commitIndex,
-          sentNanos,
-          transferId,
-          electionTimeoutNanos,
-          provenNanos,
-          resultsThrough,
-          results,
-          durableIndex,
-          0);
-    }
 
     /** Creates a heartbeat for a follower whose results agree with the leader's. */
     public Heartbeat(
@@ -661,26 +622,6 @@ public sealed interface PeerMessage extends Carried {
       this(term, List.of(new Forwarded(requestId, command, LogEntry.Kind.COMMAND)));
     }
 
-    /**
-     * Returns the id of the first request.
-     *
-     * @deprecated A message may have several requests; use {@link #requests}.
-     */
-    @Deprecated
-    public long requestId() {
-      return requests.get(0).requestId();
-    }
-
-    /**
-     * Returns the first command.
-     *
-     * @deprecated A message may have several requests; use {@link #requests}.
-     */
-    @Deprecated
-    public Bytes command() {
-      return requests.get(0).command();
-    }
-
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.onForwardProposal(this);
@@ -743,26 +684,6 @@ public sealed interface PeerMessage extends Carried {
     /** Creates a reply with the outcome of one request. */
     public ForwardReply(long term, long requestId, Outcome outcome) {
       this(term, List.of(new Answered(requestId, outcome)));
-    }
-
-    /**
-     * Returns the id of the first request.
-     *
-     * @deprecated A reply may have several outcomes; use {@link #outcomes}.
-     */
-    @Deprecated
-    public long requestId() {
-      return outcomes.get(0).requestId();
-    }
-
-    /**
-     * Returns the outcome of the first request.
-     *
-     * @deprecated A reply may have several outcomes; use {@link #outcomes}.
-     */
-    @Deprecated
-    public Outcome outcome() {
-      return outcomes.get(0).outcome();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.LogEndReport;
+import io.pekkoraft.message.Outvoted;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import io.pekkoraft.message.PeerMessage.AboutSleep;
@@ -121,6 +122,11 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   @Override
   public Role onFlushNotice(FlushNotice notice) {
     return role instanceof Follower follower ? follower.onFlushNotice(notice) : role;
+  }
+
+  @Override
+  public Role onOutvoted(Outvoted ignored) {
+    return role;
   }
 
   /** A {@code WakeUp} needs no handler, because its arrival has already woken the member. */

@@ -21,12 +21,7 @@ public record SnapshotSettings(
     @Nullable Long everyEntries, @Nullable Duration every, int kept, long keptLogBytes) {
 
   /** Takes a snapshot only when the log reaches its size limit, and keeps one snapshot file. */
-  public static final SnapshotSettings DEFAULTS = new SnapshotSettings(null, null, 1);
-
-  /** Creates settings with the default {@code keptLogBytes} of 1 GiB. */
-  public SnapshotSettings(@Nullable Long everyEntries, @Nullable Duration every, int kept) {
-    this(everyEntries, every, kept, 1L << 30);
-  }
+  public static final SnapshotSettings DEFAULTS = new SnapshotSettings(null, null, 1, 1L << 30);
 
   /**
    * Validates the settings.

@@ -39,7 +39,7 @@ public record AutopilotSettings(
 
   /** Settings with which the autopilot does nothing. */
   public static final AutopilotSettings OFF =
-      new AutopilotSettings(null, null, 3, Duration.ZERO, List.of(), Duration.ofSeconds(30));
+      new AutopilotSettings(null, null, 3, Duration.ZERO, List.of(), Duration.ofSeconds(30), false);
 
   /**
    * Validates the settings.
@@ -54,17 +54,6 @@ public record AutopilotSettings(
     require(
         new HashSet<>(preferredLeaders).size() == preferredLeaders.size(),
         "autopilot.preferred-leaders names a member twice: " + preferredLeaders);
-  }
-
-  /** Creates settings with {@code demoteExtraVoters} set to false. */
-  public AutopilotSettings(
-      @Nullable Duration replaceAfter,
-      @Nullable Duration removeAfter,
-      int voters,
-      Duration promoteAfter,
-      List<NodeId> preferredLeaders,
-      Duration preferAfter) {
-    this(replaceAfter, removeAfter, voters, promoteAfter, preferredLeaders, preferAfter, false);
   }
 
   /**

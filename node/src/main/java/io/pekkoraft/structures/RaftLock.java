@@ -132,17 +132,6 @@ public final class RaftLock {
   }
 
   /**
-   * Takes the lock if it is free. A busy lock is reported as {@code Rejected}.
-   *
-   * @param timeout how long to wait for the group's answer
-   * @deprecated A busy lock looks like a failure here. Use {@link #tryAcquire()}.
-   */
-  @Deprecated
-  public CompletionStage<TypedOutcome<RaftHolding>> tryAcquire(Duration timeout) {
-    return new Acquisition(timeout, Duration.ZERO).begin();
-  }
-
-  /**
    * Lists the current holders, at most 1,000. A holder's name consists of the address of its actor
    * system and a number. A holder that acquired the lock through the HTTP API is named by the
    * {@code owner} in its request.

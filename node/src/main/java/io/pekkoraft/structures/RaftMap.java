@@ -160,20 +160,6 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Stores a value.
-   *
-   * @param timeout how long to wait for the answer. It is not a time to live
-   * @return whether the key was present before
-   * @deprecated The answer {@code false} looks like a failure, and the timeout looks like a time to
-   *     live. Use {@link #put(String, Object)} or {@link #putExpiring}. If you need another
-   *     timeout, call {@link #withTimeout} first.
-   */
-  @Deprecated
-  public CompletionStage<TypedOutcome<Boolean>> put(String key, V value, Duration timeout) {
-    return one(step().put(key, value), timeout);
-  }
-
-  /**
    * Removes a key.
    *
    * @return whether the key was present
@@ -344,13 +330,8 @@ public final class RaftMap<V> {
    *     to, or 0 if it is unknown
    */
   @DoNotInherit
-  public record Entries<V>(List<RaftEntry<V>> entries, long revision, boolean hasMore, long epoch) {
-
-    /** Entries of an unknown epoch. */
-    public Entries(List<RaftEntry<V>> entries, long revision, boolean hasMore) {
-      this(entries, revision, hasMore, 0);
-    }
-  }
+  public record Entries<V>(
+      List<RaftEntry<V>> entries, long revision, boolean hasMore, long epoch) {}
 
   /**
    * Receives the changes of a map. Its methods are called one at a time, and may block. A watch

@@ -61,18 +61,6 @@ public final class RaftReference<V> {
   }
 
   /**
-   * Sets the value.
-   *
-   * @return whether there was a value before
-   * @deprecated The answer {@code false} looks like a failure. Use {@link #set(Object)}. If you
-   *     need another timeout, call {@link #withTimeout} first.
-   */
-  @Deprecated
-  public CompletionStage<TypedOutcome<Boolean>> set(V value, Duration timeout) {
-    return map.put(name, value, timeout);
-  }
-
-  /**
    * Sets the value if the current one equals {@code expected}. Values are compared by their encoded
    * bytes. The current value also counts as equal if decoding and encoding it gives the bytes of
    * {@code expected}, so the value that {@link #get()} has returned is accepted. If the codec

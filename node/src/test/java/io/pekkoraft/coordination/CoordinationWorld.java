@@ -54,7 +54,7 @@ final class CoordinationWorld {
   }
 
   Leadership lead(long term, boolean byTransfer, long elected) {
-    return lead(new Leadership(term, nanos(elected), byTransfer, LEASE_NANOS, nanos(now)));
+    return lead(new Leadership(term, nanos(elected), byTransfer, 0, LEASE_NANOS, nanos(now)));
   }
 
   Leadership lead(Leadership fresh) {

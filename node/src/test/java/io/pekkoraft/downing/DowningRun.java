@@ -242,7 +242,7 @@ final class DowningRun {
     if (leadership == null && now >= electedAt) {
       leadership =
           new Leadership(
-              term, leading.clock(now), byTransfer, 409 * MILLI_IN_NANOS, leading.clock(now));
+              term, leading.clock(now), byTransfer, 0, 409 * MILLI_IN_NANOS, leading.clock(now));
     }
     if (leadership != null) {
       leadership.acknowledged(leading.clock(now));

@@ -122,7 +122,7 @@ final class DowningWorld implements ArbiterPort {
   long epoch = 1;
   final Arbiter arbiter;
   long now = Long.MAX_VALUE - 1_000_000_000; // The clock wraps around in each test.
-  Leadership leadership = new Leadership(1, now, false, 400 * MILLI_IN_NANOS, now);
+  Leadership leadership = new Leadership(1, now, false, 0, 400 * MILLI_IN_NANOS, now);
   boolean hasMajority = true;
 
   /** The round-trip time of heartbeats and lease renewals. Only the replies are delayed. */
@@ -218,7 +218,7 @@ final class DowningWorld implements ArbiterPort {
 
   void elect() {
     hasMajority = true;
-    leadership = new Leadership(leadership.term() + 1, now, false, 400 * MILLI_IN_NANOS, now);
+    leadership = new Leadership(leadership.term() + 1, now, false, 0, 400 * MILLI_IN_NANOS, now);
   }
 
   byte[] backup() throws IOException {

@@ -47,7 +47,7 @@ class ListenersTest {
 
   @Test
   void a_late_listener_first_receives_the_current_state() {
-    Leadership leadership = new Leadership(3, 0, false, 1, 0);
+    Leadership leadership = new Leadership(3, 0, false, 0, 1, 0);
     listeners.leaderKnown(B, 2);
     listeners.leaderKnown(A, 3);
     listeners.leading(leadership);

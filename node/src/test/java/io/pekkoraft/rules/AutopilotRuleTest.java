@@ -169,7 +169,8 @@ class AutopilotRuleTest {
             voters,
             Duration.ofSeconds(10),
             List.of(),
-            Duration.ofSeconds(30));
+            Duration.ofSeconds(30),
+            false);
     assertDecision(settings, members, seen, wanted, why);
   }
 
@@ -208,7 +209,8 @@ class AutopilotRuleTest {
             3,
             Duration.ZERO,
             members(preferred).stream().map(Member::id).toList(),
-            Duration.ofSeconds(30));
+            Duration.ofSeconds(30),
+            false);
     assertDecision(settings, members, seen, wanted, why);
   }
 
@@ -216,7 +218,7 @@ class AutopilotRuleTest {
   void a_new_member_becomes_a_standby_if_there_are_enough_voters() {
     AutopilotSettings replaces =
         new AutopilotSettings(
-            Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO);
+            Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO, false);
     NodeId newcomer = NodeId.of("d");
     assertThat(AutopilotRule.standsBy(replaces, configuration("abc"), newcomer)).isTrue();
     assertThat(AutopilotRule.standsBy(replaces, configuration("ab+d"), newcomer)).isFalse();
@@ -231,7 +233,7 @@ class AutopilotRuleTest {
   void a_lost_voter_keeps_its_vote_unless_a_standby_may_take_its_place() {
     AutopilotSettings replaces =
         new AutopilotSettings(
-            Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO);
+            Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO, false);
     NodeId lost = NodeId.of("c");
     assertThat(AutopilotRule.keepsVote(replaces, configuration("abc+d"), lost)).isFalse();
     assertThat(AutopilotRule.keepsVote(replaces, configuration("abcd"), lost)).isTrue();
@@ -253,7 +255,7 @@ class AutopilotRuleTest {
       String members, String seen, @Nullable String promoted) {
     AutopilotSettings replaces =
         new AutopilotSettings(
-            Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO);
+            Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO, false);
     Configuration present = configuration(members);
     Decision decision =
         VoterCountRule.decide(
@@ -275,7 +277,8 @@ class AutopilotRuleTest {
             3,
             Duration.ZERO,
             List.of(NodeId.of("b")),
-            Duration.ofSeconds(1));
+            Duration.ofSeconds(1),
+            false);
     Map<NodeId, Seen> seen = seen("c-60");
     Configuration present = configuration("abc+d");
     Decision first =
@@ -293,7 +296,7 @@ class AutopilotRuleTest {
   void the_replace_after_setting_is_rejected_below_its_minimum() {
     AutopilotSettings hasty =
         new AutopilotSettings(
-            Duration.ofSeconds(4), null, 3, Duration.ZERO, List.of(), Duration.ZERO);
+            Duration.ofSeconds(4), null, 3, Duration.ZERO, List.of(), Duration.ZERO, false);
     assertThatThrownBy(() -> hasty.requireLongerThan(Duration.ofSeconds(5)))
         .hasMessageContaining("autopilot.replace-after is 4000 ms");
   }

@@ -40,15 +40,9 @@ public record HardState(
     starts = List.copyOf(starts);
   }
 
-  /** Creates the state for a group in which no member has restarted. */
-  public HardState(
-      long term, @Nullable NodeId votedFor, long holdOffNanos, boolean needsReadmission) {
-    this(term, votedFor, holdOffNanos, needsReadmission, List.of());
-  }
-
   /** Creates a state that has only a term and a vote. */
   public HardState(long term, @Nullable NodeId votedFor) {
-    this(term, votedFor, 0, false);
+    this(term, votedFor, 0, false, List.of());
   }
 
   /** Returns a copy with a newer term, in which the member has not voted yet. */

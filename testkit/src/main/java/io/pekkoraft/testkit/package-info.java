@@ -3,8 +3,7 @@
  * simulated disks and simulated clocks, and one seed determines the whole run.
  *
  * <p>To test an application, start with {@link io.pekkoraft.testkit.RaftTestKit}, {@link
- * io.pekkoraft.testkit.Cluster} and {@link io.pekkoraft.testkit.Determinism}. To drive a single
- * member step by step, use {@link io.pekkoraft.testkit.NodeUnderTest}.
+ * io.pekkoraft.testkit.Cluster} and {@link io.pekkoraft.testkit.Determinism}.
  */
 @NullMarked
 package io.pekkoraft.testkit;

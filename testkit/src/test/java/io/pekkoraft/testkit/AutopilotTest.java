@@ -29,7 +29,7 @@ class AutopilotTest {
 
   private static AutopilotSettings removing() {
     return new AutopilotSettings(
-        null, Duration.ofMillis(ABSENCE_MILLIS), 3, Duration.ZERO, List.of(), Duration.ZERO);
+        null, Duration.ofMillis(ABSENCE_MILLIS), 3, Duration.ZERO, List.of(), Duration.ZERO, false);
   }
 
   private static AutopilotSettings preferring(String... names) {
@@ -39,7 +39,8 @@ class AutopilotTest {
         3,
         Duration.ZERO,
         Stream.of(names).map(NodeId::of).toList(),
-        Duration.ofMillis(STEADY_MILLIS));
+        Duration.ofMillis(STEADY_MILLIS),
+        false);
   }
 
   /** Adds d as a learner, and returns the leader. */
@@ -226,7 +227,7 @@ class AutopilotTest {
     Cluster cluster =
         cluster(
             new AutopilotSettings(
-                null, null, 3, Duration.ofMillis(STEADY_MILLIS), List.of(), Duration.ZERO));
+                null, null, 3, Duration.ofMillis(STEADY_MILLIS), List.of(), Duration.ZERO, false));
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.join();

@@ -200,7 +200,7 @@ final class ClientBreaks {
   private static void effects(Map<String, Consumer<BrokenGroup>> breaks) {
     breaks.put(
         "I38 only an effect of what is applied is carried out",
-        g -> g.invariants.effects().begun(g.leader, new Effect(g.last + 1, 0, new byte[0])));
+        g -> g.invariants.effects().begun(g.leader, new Effect(g.last + 1, 0, new byte[0], 0)));
     breaks.put(
         "I38 what the log says to be done has been carried out",
         g -> {

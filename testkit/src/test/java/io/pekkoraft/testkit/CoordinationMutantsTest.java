@@ -172,6 +172,7 @@ class CoordinationMutantsTest {
                     correct.term(),
                     correct.electedNanos(),
                     false,
+                    0,
                     correct.leaseNanos(),
                     correct.quorumSentNanos());
               }

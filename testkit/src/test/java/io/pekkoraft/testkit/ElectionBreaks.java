@@ -176,7 +176,7 @@ final class ElectionBreaks {
     long elected = published(g).electedNanos();
     g.invariants
         .leaderships()
-        .published(node, new Leadership(term, elected, false, 800_000_000, quorumSent));
+        .published(node, new Leadership(term, elected, false, 0, 800_000_000, quorumSent));
   }
 
   private static void leaderships(Map<String, Consumer<BrokenGroup>> breaks) {
@@ -191,7 +191,7 @@ final class ElectionBreaks {
           g.simulation.operations().transfer(g.leader, g.follower.id(), Duration.ofMillis(300));
           g.must(() -> g.leader.running().leadership() == null);
           long named = g.invariants.leaderships().namedSentNanos(g.leader);
-          Leadership early = new Leadership(g.term, elected, false, 800_000_000, named);
+          Leadership early = new Leadership(g.term, elected, false, 0, 800_000_000, named);
           g.invariants.leaderships().published(g.leader, early);
         });
     breaks.put(

@@ -221,7 +221,7 @@ class KeptLogTest {
 
   @Test
   void members_commit_their_stores_at_different_times_within_the_configured_interval() {
-    var unused = start(LARGE, new SnapshotSettings(40L, null, 1));
+    var unused = start(LARGE, new SnapshotSettings(40L, null, 1, 1L << 30));
     assertThat(commits.subList(0, 3)).doesNotHaveDuplicates().allMatch(at -> at >= 28 && at <= 40);
   }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LogBeforeStoreTest {
   private static final int SNAPSHOT_EVERY = 50;
   private static final NodeSettings SETTINGS =
-      Cluster.SETTINGS.with(new SnapshotSettings((long) SNAPSHOT_EVERY, null, 1));
+      Cluster.SETTINGS.with(new SnapshotSettings((long) SNAPSHOT_EVERY, null, 1, 1L << 30));
 
   private record Commit(String member, long index, long indexOnDisk) {}
 

@@ -37,7 +37,7 @@ class SnapshotTriggersTest {
 
   @Test
   void a_snapshot_is_taken_after_the_configured_number_of_entries() {
-    Cluster cluster = cluster(new SnapshotSettings(100L, null, 1));
+    Cluster cluster = cluster(new SnapshotSettings(100L, null, 1, 1L << 30));
     apply(cluster, 50);
     assertThat(cluster.members()).allMatch(member -> cluster.status(member).snapshotIndex() == 0);
     apply(cluster, 60);
@@ -47,7 +47,7 @@ class SnapshotTriggersTest {
 
   @Test
   void a_snapshot_is_taken_after_the_configured_interval_if_anything_was_applied() {
-    Cluster cluster = cluster(new SnapshotSettings(null, Duration.ofMinutes(1), 1));
+    Cluster cluster = cluster(new SnapshotSettings(null, Duration.ofMinutes(1), 1, 1L << 30));
     apply(cluster, 5);
     assertThat(cluster.members()).allMatch(member -> cluster.status(member).snapshotIndex() == 0);
     cluster.elapse(Duration.ofMinutes(1));

@@ -2,7 +2,6 @@ package io.pekkoraft.cluster;
 
 import com.typesafe.config.Config;
 import io.pekkoraft.api.RaftHealth;
-import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.Clients;
 import io.pekkoraft.cluster.address.AddressActor;
@@ -64,7 +63,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -363,14 +361,6 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   @Override
   public boolean isMember() {
     return data != null;
-  }
-
-  @Override
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // callers only see the supertype
-  public RaftMember start(
-      String group, StateMachine stateMachine, Consumer<OperatorException> onFailure) {
-    return start(RaftGroupSetup.of(group, stateMachine).onFailure(onFailure));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster;
 
-import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.StateMachine;
@@ -11,15 +10,12 @@ import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.replicated.ReplicatedValue;
 import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.session.Session;
-import io.pekkoraft.time.RequestTimeout;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -49,16 +45,12 @@ import org.apache.pekko.annotation.DoNotInherit;
  * pekko-raft.node.members}. Otherwise it is a <em>client</em>, which hosts no group but can
  * {@linkplain #connect(Replicated) connect} to one, and can use singletons and leases through its
  * {@link #session}.
- *
- * <p>The class is abstract so that tests can replace it with a stand-in through {@link
- * PekkoRaftSetup}. Do not extend it for any other purpose.
  */
 @StableApi
 @DoNotInherit
 public abstract class PekkoRaft implements Extension {
 
-  /** The constructor for stand-ins in tests. */
-  protected PekkoRaft() {}
+  PekkoRaft() {}
 
   /** The id of the extension, for {@code pekko.actor.typed.extensions}. */
   public static final class Id extends ExtensionId<PekkoRaft> {
@@ -97,9 +89,7 @@ public abstract class PekkoRaft implements Extension {
    *     raft.isMember() ? raft.start(new Bank()) : raft.connect(new Bank());
    * }</pre>
    */
-  public boolean isMember() {
-    return true;
-  }
+  public abstract boolean isMember();
 
   /**
    * Starts this process's member of a group. If the group does not exist yet, the member forms it
@@ -125,21 +115,7 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /** Starts a member like {@link #start(String, StateMachine)}, with the options in the setup. */
-  public RaftMember start(RaftGroupSetup group) {
-    return start(group.name(), group.stateMachine(), group.failureListener());
-  }
-
-  /**
-   * Starts a member like {@link #start(String, StateMachine)}, with a failure listener.
-   *
-   * @param onFailure called at most once, on any thread, if the member later finds that it cannot
-   *     take part. The member's status reports the problem too
-   * @deprecated Use {@link #start(RaftGroupSetup)}, which can take more options. Stand-ins in tests
-   *     still implement this method.
-   */
-  @Deprecated
-  public abstract RaftMember start(
-      String group, StateMachine stateMachine, Consumer<OperatorException> onFailure);
+  public abstract RaftMember start(RaftGroupSetup group);
 
   /**
    * Forms the groups that the processes in {@code pekko-raft.node.members} have started but not yet
@@ -160,9 +136,7 @@ public abstract class PekkoRaft implements Extension {
    *     it fails with a {@link java.util.concurrent.TimeoutException} that says what is missing.
    *     Groups may still be formed after that, and the call can be repeated
    */
-  public CompletionStage<List<String>> form(Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " forms no groups");
-  }
+  public abstract CompletionStage<List<String>> form(Duration timeout);
 
   /**
    * Forms one group on the given processes. Each of them starts the group with {@link
@@ -182,9 +156,8 @@ public abstract class PekkoRaft implements Extension {
    * @throws OperatorException if the name is not valid, or belongs to one of the library's own
    *     groups
    */
-  public CompletionStage<Done> form(String group, Collection<String> founders, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " forms no groups");
-  }
+  public abstract CompletionStage<Done> form(
+      String group, Collection<String> founders, Duration timeout);
 
   /**
    * Permanently deletes this process's log and snapshots of a group. To delete a whole group, stop
@@ -209,9 +182,7 @@ public abstract class PekkoRaft implements Extension {
    * @throws OperatorException if this process hosts no groups, if the name is not valid, or if it
    *     is the name of the coordination group
    */
-  public CompletionStage<Done> delete(String group, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " deletes no groups");
-  }
+  public abstract CompletionStage<Done> delete(String group, Duration timeout);
 
   /**
    * Returns this process's most recently started member of the group, even if that member has
@@ -225,9 +196,7 @@ public abstract class PekkoRaft implements Extension {
    * that were created at run time. A group is listed until it is deleted. The library's own groups
    * are left out.
    */
-  public List<String> groupNames() {
-    throw new UnsupportedOperationException(getClass().getName() + " lists no groups");
-  }
+  public abstract List<String> groupNames();
 
   /**
    * Asks each member process whose address is known which of the application's groups it has
@@ -236,9 +205,7 @@ public abstract class PekkoRaft implements Extension {
    * @return a stage with the sorted names of the groups by {@code pekko-raft.node.id}. A process
    *     that has not answered within the timeout has no entry
    */
-  public CompletionStage<Map<String, List<String>>> groupNamesByProcess(Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " lists no groups");
-  }
+  public abstract CompletionStage<Map<String, List<String>>> groupNamesByProcess(Duration timeout);
 
   /**
    * Returns the combined health of all members in this process. A process that is listed as a
@@ -254,9 +221,7 @@ public abstract class PekkoRaft implements Extension {
    * <p>If only the coordination group is missing, this call starts it. A process without a member
    * is ready, unless it uses the replicated journal and cannot reach the journal's leader.
    */
-  public CompletionStage<RaftHealth> health() {
-    return CompletableFuture.completedFuture(RaftHealth.GOOD);
-  }
+  public abstract CompletionStage<RaftHealth> health();
 
   /**
    * Returns this process's session with the coordination group, the built-in group that grants
@@ -288,9 +253,7 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /** As {@link #addLearner(String)}, with the given timeout. */
-  public CompletionStage<MembershipReport> addLearner(String id, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " changes no members");
-  }
+  public abstract CompletionStage<MembershipReport> addLearner(String id, Duration timeout);
 
   /**
    * Makes a member a voter in every group of this process, as {@code raft add} does for one group.
@@ -316,9 +279,7 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /** As {@link #promoteMember(String)}, with the given timeout. */
-  public CompletionStage<MembershipReport> promoteMember(String id, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " changes no members");
-  }
+  public abstract CompletionStage<MembershipReport> promoteMember(String id, Duration timeout);
 
   /**
    * Removes a member from every group of this process, as {@code raft remove} does for one group. A
@@ -335,17 +296,9 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /** As {@link #removeMember(String)}, with the given timeout. */
-  public CompletionStage<MembershipReport> removeMember(String id, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " changes no members");
-  }
+  public abstract CompletionStage<MembershipReport> removeMember(String id, Duration timeout);
 
-  /**
-   * Returns the request timeout. This default is for test stand-ins, which have no actor system to
-   * read it from.
-   */
-  Duration requestTimeout() {
-    return RequestTimeout.of(ConfigFactory.defaultReference());
-  }
+  abstract Duration requestTimeout();
 
   /**
    * Starts this process's member of a replicated state, and returns its handle at once. Call it on
@@ -359,9 +312,7 @@ public abstract class PekkoRaft implements Extension {
    * @throws OperatorException if this process cannot host the group; the message names the setting
    * @throws IllegalStateException in the same cases as {@link #start(String, StateMachine)}
    */
-  public <S> ReplicatedRef<S> start(Replicated<S> definition) {
-    throw new UnsupportedOperationException(getClass().getName() + " starts no replicated state");
-  }
+  public abstract <S> ReplicatedRef<S> start(Replicated<S> definition);
 
   /**
    * Like {@link #start(Replicated)}, with options.
@@ -372,10 +323,8 @@ public abstract class PekkoRaft implements Extension {
    *
    * @param options a function that receives the default setup and adds options to it
    */
-  public <S> ReplicatedRef<S> start(
-      Replicated<S> definition, UnaryOperator<RaftGroupSetup> options) {
-    throw new UnsupportedOperationException(getClass().getName() + " starts no replicated state");
-  }
+  public abstract <S> ReplicatedRef<S> start(
+      Replicated<S> definition, UnaryOperator<RaftGroupSetup> options);
 
   /** Like {@link #start(ReplicatedValue)}, with options. */
   public final <C, S> ReplicatedValueRef<C, S> start(
@@ -395,9 +344,7 @@ public abstract class PekkoRaft implements Extension {
    * @param definition the same definition that the members use
    * @throws OperatorException if the configuration does not say where the members are
    */
-  public <S> ReplicatedRef<S> connect(Replicated<S> definition) {
-    throw new UnsupportedOperationException(getClass().getName() + " connects to no groups");
-  }
+  public abstract <S> ReplicatedRef<S> connect(Replicated<S> definition);
 
   /** Like {@link #connect(Replicated)}, for a state that {@link Replicated#of} has defined. */
   public final <C, S> ReplicatedValueRef<C, S> connect(ReplicatedValue<C, S> definition) {

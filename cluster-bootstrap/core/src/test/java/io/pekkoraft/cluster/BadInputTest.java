@@ -7,7 +7,6 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.session.Session;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,14 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.BootstrapSetup;
-import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -286,41 +281,10 @@ class BadInputTest {
   // --- loading the Pekko extension
 
   @Test
-  void the_extension_is_loaded_by_name_and_can_be_replaced_by_a_setup() throws IOException {
+  void the_extension_is_loaded_by_name() throws IOException {
     try (Systems systems = new Systems(temp, "a")) {
       systems.start("a", "pekko.actor.typed.extensions = [\"io.pekkoraft.cluster.PekkoRaft$Id\"]");
       assertThat(systems.data("a").resolve("IDENTITY")).exists();
-    }
-    PekkoRaft standIn = new StandIn();
-    ActorSystem<Void> system =
-        ActorSystem.create(
-            Behaviors.empty(),
-            "stand-in",
-            ActorSystemSetup.create(BootstrapSetup.create(), new PekkoRaftSetup(any -> standIn)));
-    try {
-      assertThat(PekkoRaft.get(system)).isSameAs(standIn);
-    } finally {
-      system.terminate();
-      system.getWhenTerminated().toCompletableFuture().join();
-    }
-  }
-
-  private static final class StandIn extends PekkoRaft {
-    @Override
-    @Deprecated
-    public RaftMember start(
-        String group, StateMachine stateMachine, Consumer<OperatorException> onFailure) {
-      throw new IllegalStateException();
-    }
-
-    @Override
-    public Optional<RaftMember> group(String name) {
-      return Optional.empty();
-    }
-
-    @Override
-    public Session session() {
-      throw new IllegalStateException();
     }
   }
 }

@@ -120,7 +120,7 @@ final class AutomaticSleepTest extends SleepFixture {
 
   @Test
   void the_time_for_which_a_lease_check_blocks_is_subtracted_from_the_remaining_lease() {
-    Leadership until400 = new Leadership(1, 0, false, 400, 0);
+    Leadership until400 = new Leadership(1, 0, false, 0, 400, 0);
 
     assertThat(until400.shown(() -> 49).holds(350)).isTrue();
     assertThat(until400.shown(() -> 50).holds(350)).isFalse();

@@ -101,14 +101,6 @@ final class LockCallsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
-  void the_deprecated_try_acquire_still_rejects_a_busy_lock() {
-    assertThat(all.done("a", one -> one.lock("old").tryAcquire(LIMIT)).isHeld()).isTrue();
-    assertThat(why(all.await(all.ask("b", one -> one.lock("old").tryAcquire(LIMIT)))))
-        .isEqualTo(new Outcome.Rejected("others have it"));
-  }
-
-  @Test
   void on_members_and_remote_clients_a_timed_acquire_returns_empty_when_its_time_is_up() {
     acquire("a", "wait");
     RaftStructures remote = all.remote("b");

@@ -74,15 +74,6 @@ final class MapCallsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
-  void the_deprecated_calls_still_say_whether_there_was_a_value() {
-    RaftReference<String> old = all.on("a", one -> one.reference("old", Codec.text()));
-    boolean first = all.done("a", any -> old.set("1", LIMIT));
-    boolean second = all.done("a", any -> old.set("2", LIMIT));
-    assertThat(List.of(first, second)).containsExactly(false, true);
-  }
-
-  @Test
   void exactly_one_put_if_absent_reports_success_although_the_leader_crashes() {
     for (int millis = 0; millis < 4; millis++) {
       String key = "race " + millis;

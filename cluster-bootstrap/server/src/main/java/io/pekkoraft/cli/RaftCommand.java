@@ -6,7 +6,6 @@ import io.pekkoraft.cli.group.BackupCommand;
 import io.pekkoraft.cli.group.EffectsCommand;
 import io.pekkoraft.cli.group.GroupsCommand;
 import io.pekkoraft.cli.group.HealthCommand;
-import io.pekkoraft.cli.group.IgnoredLearnerOption;
 import io.pekkoraft.cli.group.IncidentCommand;
 import io.pekkoraft.cli.group.InitCommand;
 import io.pekkoraft.cli.group.MemberChanges;
@@ -36,7 +35,6 @@ import picocli.CommandLine.HelpCommand;
 @Command(
     name = "raft",
     versionProvider = ServerCommand.Version.class,
-    modelTransformer = IgnoredLearnerOption.class,
     mixinStandardHelpOptions = true,
     customSynopsis = "raft COMMAND [OPTIONS]",
     description = {

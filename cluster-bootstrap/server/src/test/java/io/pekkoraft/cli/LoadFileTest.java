@@ -3,8 +3,8 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.pekkoraft.bootstrap.local.LoadFile;
 import io.pekkoraft.cli.demo.ClusterFile;
+import io.pekkoraft.cli.load.LoadCommand;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
@@ -53,7 +53,7 @@ class LoadFileTest {
             + ProcessGroup.entry("w", unused, witness)
             + "]");
     Path keys = Files.writeString(data.resolve("keys"), "key");
-    try (RunningProgram load = Tool.start(LoadFile.class, "--data", data, "--file", keys)) {
+    try (RunningProgram load = Tool.start(LoadCommand.class, "--data", data, "--file", keys)) {
       assertThat(load.awaitEnd()).as(load.output()).isZero();
       assertThat(load.output())
           .contains("a: is no member of the group", "c: is no member of the group")

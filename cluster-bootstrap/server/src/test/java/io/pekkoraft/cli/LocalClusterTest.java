@@ -2,7 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.LocalCluster;
+import io.pekkoraft.cli.demo.RunClusterCommand;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.testing.RunningProgram;
@@ -50,7 +50,7 @@ class LocalClusterTest {
   private String refusal(int port, int httpPort) throws IOException, InterruptedException {
     try (RunningProgram cluster =
         Tool.start(
-            LocalCluster.class,
+            RunClusterCommand.class,
             "--fresh",
             "--nodes",
             1,

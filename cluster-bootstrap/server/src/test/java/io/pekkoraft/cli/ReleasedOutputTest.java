@@ -66,8 +66,8 @@ class ReleasedOutputTest {
   }
 
   @Test
-  void the_last_node_option_wins_and_an_irrelevant_learner_option_is_ignored() {
-    assertThat(printed(0, "status --node " + nodes.address("a") + " NODE --learner"))
+  void the_last_node_option_wins() {
+    assertThat(printed(0, "status --node " + nodes.address("a") + " NODE"))
         .containsExactly("b  follower  term 2  leader a");
   }
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.bootstrap.page.StatusPage;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.member.HostReport;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.limits.UsageReport;
@@ -119,7 +119,7 @@ class StatusPageTest {
         "the tool and the page agree",
         () -> {
           var out = new ByteArrayOutputStream();
-          RaftTool.run(out, "health", "--member", systems.running("a").address().toString());
+          Tools.raft(out, "health", "--member", systems.running("a").address().toString());
           Config page =
               ConfigFactory.parseString(read(address + "?groups")).getConfigList("groups").get(0);
           return out.toString(StandardCharsets.UTF_8)

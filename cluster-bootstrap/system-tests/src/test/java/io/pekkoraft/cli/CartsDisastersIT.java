@@ -3,7 +3,6 @@ package io.pekkoraft.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
@@ -96,7 +95,7 @@ class CartsDisastersIT {
 
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       String into = data("a", generation).toString();
-      int code = RaftTool.run(out, "restore", backups().toString(), "--into", into, "--id", "a");
+      int code = Tools.raft(out, "restore", backups().toString(), "--into", into, "--id", "a");
       assertThat(code).as(out.toString(UTF_8)).isZero();
       startAll(generation);
       requireTotalsOfCarts();

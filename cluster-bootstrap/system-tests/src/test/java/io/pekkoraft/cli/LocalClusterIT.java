@@ -3,10 +3,10 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.Main;
-import io.pekkoraft.bootstrap.local.LoadFile;
-import io.pekkoraft.bootstrap.local.LocalCluster;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.demo.ClusterFile;
+import io.pekkoraft.cli.demo.RunClusterCommand;
+import io.pekkoraft.cli.load.LoadCommand;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class LocalClusterIT {
     Files.writeString(
         other.resolve(ClusterFile.NAME),
         "pekko-raft.node.members = [" + ProcessGroup.entry("a", port, port) + "]");
-    unansweredLoad = Tool.start(LoadFile.class, "--data", other);
+    unansweredLoad = Tool.start(LoadCommand.class, "--data", other);
   }
 
   @AfterEach
@@ -94,7 +94,7 @@ class LocalClusterIT {
     List<Integer> free = FreePorts.take(2);
     try (RunningProgram cluster =
         Tool.start(
-            LocalCluster.class,
+            RunClusterCommand.class,
             "--json",
             "--nodes",
             1,
@@ -127,7 +127,7 @@ class LocalClusterIT {
 
   private RunningProgram runCluster(List<Integer> ports) throws IOException {
     return Tool.start(
-        LocalCluster.class,
+        RunClusterCommand.class,
         "--fresh",
         "--nodes",
         1,

@@ -64,7 +64,7 @@ final class Manual implements AutoCloseable {
     return """
     #!/usr/bin/env bash
     case "$*" in
-      *.LocalCluster*) set -- "$@" --port %d --http-port %d ;;
+      *.RunClusterCommand*) set -- "$@" --port %d --http-port %d ;;
       *.RaftCommand\\ lo[gc]* | *.RaftCommand\\ re[cs]* | *.RaftCommand\\ server* | *.RaftCommand\\ load*) ;;
       *.RaftCommand\\ init*) set -- "$@" --wait 300 ;;
       *.RaftCommand*) set -- "$@" --wait 300 --timeout 30 ;;

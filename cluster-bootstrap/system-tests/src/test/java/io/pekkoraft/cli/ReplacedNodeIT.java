@@ -2,11 +2,10 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.JoiningNode;
-import io.pekkoraft.bootstrap.local.LocalCluster;
-import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.demo.ClusterFile;
+import io.pekkoraft.cli.demo.DemoJoiningNode;
+import io.pekkoraft.cli.demo.RunClusterCommand;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
@@ -36,9 +35,9 @@ class ReplacedNodeIT {
               "PEKKO_RAFT_DATA_DIR", data.resolve("e").toString(),
               "PEKKO_RAFT_JOIN", "true");
       Path file = data.resolve(ClusterFile.NAME);
-      try (RunningProgram joining = Tool.start(JoiningNode.class, environment, file, "e");
+      try (RunningProgram joining = Tool.start(DemoJoiningNode.class, environment, file, "e");
           RunningProgram replace =
-              Tool.start(RaftTool.class, "replace", "a", "e", "--data", data)) {
+              Tool.start(RaftCommand.class, "replace", "a", "e", "--data", data)) {
         assertThat(replace.awaitEnd()).as(replace.output() + joining.output()).isZero();
         cluster.awaitOutput("  a no member  e leader");
         ProcessHandle.of(new NodeClient("127.0.0.1:" + httpPort).status().orElseThrow().pid())
@@ -63,6 +62,14 @@ class ReplacedNodeIT {
 
   private RunningProgram runCluster(int port, int httpPort) throws IOException {
     return Tool.start(
-        LocalCluster.class, "--nodes", 1, "--data", data, "--port", port, "--http-port", httpPort);
+        RunClusterCommand.class,
+        "--nodes",
+        1,
+        "--data",
+        data,
+        "--port",
+        port,
+        "--http-port",
+        httpPort);
   }
 }

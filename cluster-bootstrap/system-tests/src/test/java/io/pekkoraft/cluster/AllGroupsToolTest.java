@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
@@ -400,7 +400,7 @@ class AllGroupsToolTest {
     List<String> arguments = new ArrayList<>(List.of("--member", "127.0.0.1:" + systems.port("a")));
     arguments.addAll(List.of(words));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    int code = RaftTool.run(out, arguments.toArray(String[]::new));
+    int code = Tools.raft(out, arguments.toArray(String[]::new));
     return new Result(code, out.toString(UTF_8));
   }
 

@@ -10,8 +10,8 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cli.RaftCommand;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
@@ -65,7 +65,7 @@ class RemoteToolTest {
     List<String> arguments = new ArrayList<>(List.of("--member", member, "--timeout", "5"));
     arguments.addAll(List.of(words));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    int code = RaftTool.run(out, arguments.toArray(String[]::new));
+    int code = Tools.raft(out, arguments.toArray(String[]::new));
     return new Result(code, out.toString(UTF_8));
   }
 
@@ -174,7 +174,7 @@ class RemoteToolTest {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
 
       long start = System.nanoTime();
-      int code = RaftTool.run(out, arguments.toArray(String[]::new));
+      int code = Tools.raft(out, arguments.toArray(String[]::new));
 
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(12));
       assertDone("no answer", new Result(code, out.toString(UTF_8)));

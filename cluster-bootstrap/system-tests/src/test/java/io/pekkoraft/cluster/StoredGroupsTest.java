@@ -8,7 +8,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
-import io.pekkoraft.bootstrap.local.RestoreTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.compatibility.Orders;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.structures.RaftEntry;
@@ -87,7 +87,7 @@ class StoredGroupsTest {
     release.unpack("groups.zip", temp);
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     String backups = temp.resolve("backups").toString();
-    int code = RestoreTool.run(said, backups, "--into", temp.resolve("e").toString(), "--id", "e");
+    int code = Tools.restore(said, backups, "--into", temp.resolve("e").toString(), "--id", "e");
     assertThat(code).as(said.toString(UTF_8)).isZero();
     try (Systems systems = new Systems(temp, "e")) {
       Node node = start(systems, "e");

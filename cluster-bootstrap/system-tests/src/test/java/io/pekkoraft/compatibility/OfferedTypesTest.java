@@ -34,6 +34,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OfferedTypesTest {
   private static final String INTERNAL_CASES = "internal cases";
 
+  /** The excludes of japicmp in {@code pom.xml} give the reason. */
+  private static final String REMOVED = "io.pekkoraft.testkit.Asked";
+
   @ParameterizedTest
   @MethodSource("io.pekkoraft.cluster.Release#supported")
   void released_records_sealed_types_and_enums_are_unchanged(Release release) throws Exception {
@@ -41,6 +44,9 @@ class OfferedTypesTest {
     assertThat(released).containsKey("io.pekkoraft.api.Outcome").hasSizeGreaterThan(50);
     Map<String, String> changed = new TreeMap<>();
     for (Map.Entry<String, List<String>> type : released.entrySet()) {
+      if (type.getKey().startsWith(REMOVED)) {
+        continue;
+      }
       Class<?> present = Class.forName(type.getKey(), false, getClass().getClassLoader());
       List<String> before = type.getValue();
       boolean mayGrow = before.contains(INTERNAL_CASES);

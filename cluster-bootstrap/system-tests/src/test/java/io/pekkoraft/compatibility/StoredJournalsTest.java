@@ -3,7 +3,7 @@ package io.pekkoraft.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.RestoreTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.Release;
 import io.pekkoraft.cluster.Systems;
@@ -231,7 +231,7 @@ class StoredJournalsTest {
   private void restore(String backups) {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     String into = temp.resolve("r").toString();
-    int code = RestoreTool.run(said, temp.resolve(backups).toString(), "--into", into, "--id", "r");
+    int code = Tools.restore(said, temp.resolve(backups).toString(), "--into", into, "--id", "r");
     assertThat(code).as(said.toString(UTF_8)).isZero();
   }
 

@@ -123,13 +123,13 @@ final class UpgradedApplication {
 
   private void round() {
     long number = answer(shared.counter("rounds").add(1, TIMEOUT));
-    answer(shared.map("written", Codec.text()).put("key-" + number, id, TIMEOUT));
+    answer(shared.map("written", Codec.text()).withTimeout(TIMEOUT).put("key-" + number, id));
 
     // Only the lock prevents two processes from reading the same value.
     RaftMap<String> guarded = shared.map("guarded", Codec.text());
     RaftHolding held = answer(shared.lock("turn").acquire(TIMEOUT));
     String before = Objects.requireNonNullElse(answer(guarded.get("n", TIMEOUT)).value(), "0");
-    answer(guarded.put("n", Long.toString(Long.parseLong(before) + 1), TIMEOUT));
+    answer(guarded.withTimeout(TIMEOUT).put("n", Long.toString(Long.parseLong(before) + 1)));
     answer(held.release(TIMEOUT));
 
     Report.say("round", number, held.token(), before);

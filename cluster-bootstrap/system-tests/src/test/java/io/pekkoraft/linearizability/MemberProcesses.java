@@ -1,7 +1,7 @@
 package io.pekkoraft.linearizability;
 
 import io.pekkoraft.bootstrap.Main;
-import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.RaftCommand;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.ChildProcesses;
@@ -157,7 +157,7 @@ public final class MemberProcesses implements AutoCloseable {
     arguments.add("--wait");
     arguments.add(Long.toString(patience.toSeconds()));
     ChildProcess tool =
-        ChildProcess.start(around(node), SHORT_LIVED, RaftTool.class, arguments, said, r -> {});
+        ChildProcess.start(around(node), SHORT_LIVED, RaftCommand.class, arguments, said, r -> {});
     tool.awaitEnd(patience.plusSeconds(10));
     return Files.readString(said);
   }

@@ -1,6 +1,7 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.RaftHolding;
@@ -41,8 +42,18 @@ final class LockWorkload implements Workload {
         1,
         (structures, timeout) -> {
           RaftLock lock = structures.lock("lock");
-          return run.chance(0.1) ? lock.tryAcquire(timeout) : lock.acquire(timeout);
+          return run.chance(0.1)
+              ? lock.withTimeout(timeout).tryAcquire().thenApply(LockWorkload::rejectedIfBusy)
+              : lock.acquire(timeout);
         });
+  }
+
+  private static TypedOutcome<RaftHolding> rejectedIfBusy(
+      TypedOutcome<Optional<RaftHolding>> tried) {
+    return tried instanceof TypedOutcome.Answered<Optional<RaftHolding>> done
+            && done.answer().isEmpty()
+        ? new TypedOutcome.Unanswered<>(new Outcome.Rejected("others have it"))
+        : tried.map(Optional::orElseThrow);
   }
 
   static Workload semaphore(Run run) {

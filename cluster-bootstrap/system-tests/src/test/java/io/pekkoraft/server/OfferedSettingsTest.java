@@ -8,11 +8,9 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.bootstrap.Main;
-import io.pekkoraft.bootstrap.local.RaftTool;
-import io.pekkoraft.bootstrap.local.RecoverTool;
-import io.pekkoraft.bootstrap.local.RestoreTool;
 import io.pekkoraft.cli.MigrateJournal;
 import io.pekkoraft.cli.RaftCommand;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.Release;
 import io.pekkoraft.persistence.tool.LogTool;
 import io.pekkoraft.testing.Checkout;
@@ -171,9 +169,12 @@ class OfferedSettingsTest {
     Config offered = read(release).getConfig("options");
     assertThat(offered.root()).hasSizeGreaterThan(20);
     for (String command : offered.root().keySet()) {
-      assertThat(present.get(command))
-          .as(command)
-          .containsAll(offered.getStringList(ConfigUtil.joinPath(command)));
+      List<String> kept = new ArrayList<>(offered.getStringList(ConfigUtil.joinPath(command)));
+      String removed = ConfigUtil.joinPath("removed-options", command);
+      if (DELIBERATE.hasPath(removed)) {
+        kept.removeAll(DELIBERATE.getStringList(removed));
+      }
+      assertThat(present.get(command)).as(command).containsAll(kept);
     }
   }
 
@@ -219,9 +220,9 @@ class OfferedSettingsTest {
     String[] words = line.split(" ", -1);
     String[] rest = Arrays.copyOfRange(words, 1, words.length);
     switch (words[0]) {
-      case "recover" -> RecoverTool.run(InputStream.nullInputStream(), said, rest);
-      case "restore" -> RestoreTool.run(said, rest);
-      default -> RaftTool.run(Map.of(), said, words);
+      case "recover" -> Tools.recover(InputStream.nullInputStream(), said, rest);
+      case "restore" -> Tools.restore(said, rest);
+      default -> Tools.raft(Map.of(), said, words);
     }
     return said.toString(UTF_8);
   }

@@ -1,8 +1,8 @@
 /**
  * The invariants that several packages check. Each is defined here once, with its name and its
- * condition. Three packages supply the data. The package {@code invariant} reads the memory of
- * simulated members, {@code fullstack.check} reads the disks and messages of whole actor systems,
- * and {@code incident} reads flight records.
+ * condition. They have three sources of data. The package {@code invariant} reads the memory of
+ * simulated members, our own tests read the disks and messages of whole actor systems, and {@code
+ * incident} reads flight records.
  *
  * <p>An invariant that only one of those packages can check is defined in that package.
  */

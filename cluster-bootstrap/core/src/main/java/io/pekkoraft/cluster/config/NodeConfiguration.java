@@ -49,11 +49,6 @@ public record NodeConfiguration(
    */
   public record ListedMember(NodeId id, String host, int port, boolean witness) {
 
-    /** Creates a member that is not a witness. */
-    public ListedMember(NodeId id, String host, int port) {
-      this(id, host, port, false);
-    }
-
     /** {@code host:port}, with brackets around an IPv6 address; empty if it is not configured. */
     public String hostAndPort() {
       return host.isEmpty() ? "" : NodeConfiguration.hostAndPort(host, port);

@@ -23,8 +23,7 @@ import java.util.stream.Collectors;
  * Runs a group on this machine and reports its leader. Each node is a process with its own data
  * directory. Dead nodes are not restarted, so that the user can watch how the group reacts.
  *
- * <p>The demo is in the server's jar because the released main classes {@code LocalCluster} and
- * {@code JoiningNode} need it.
+ * <p>The demo is in the server's jar because the archive has {@code bin/run-cluster}.
  */
 final class DemoCluster {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);

@@ -1,6 +1,7 @@
 package io.pekkoraft.cli.demo;
 
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Launcher;
 import io.pekkoraft.cli.command.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,6 +40,11 @@ public final class RunClusterCommand extends Subcommand {
       description =
           "The first node's HTTP port. The other nodes use the following ports. Default: 8081.")
   int httpPort = 8081;
+
+  /** The main method of {@code bin/run-cluster}. */
+  public static void main(String[] arguments) {
+    Launcher.exit(new RunClusterCommand(), arguments);
+  }
 
   @Override
   protected int run(Console console) throws IOException, InterruptedException {

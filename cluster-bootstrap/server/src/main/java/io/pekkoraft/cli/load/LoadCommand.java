@@ -8,6 +8,7 @@ import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Launcher;
 import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cli.demo.Commands;
 import io.pekkoraft.cli.options.NodeOptions;
@@ -54,6 +55,11 @@ public final class LoadCommand extends Subcommand {
   int inFlight = 4096;
 
   @Mixin NodeOptions nodes = new NodeOptions();
+
+  /** The main method of {@code bin/load}. */
+  public static void main(String[] arguments) {
+    Launcher.exit(new LoadCommand(), arguments);
+  }
 
   @Override
   protected boolean printsProgress() {

@@ -8,10 +8,10 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
-import io.pekkoraft.bootstrap.local.LoadFile;
 import io.pekkoraft.cli.admin.Admin;
 import io.pekkoraft.cli.admin.HttpAdmin;
 import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.cli.load.LoadCommand;
 import io.pekkoraft.cli.load.Loader;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.log.GroupIdentity;
@@ -322,7 +322,7 @@ class HttpServerTest {
         data.resolve("cluster.conf"),
         "pekko-raft.node.members = [{ id = a, host = \"127.0.0.1\", port = 1, http-port = %d }]"
             .formatted(port));
-    String said = Program.java(LoadFile.class).with("--data", data, "--file", file).output();
+    String said = Program.java(LoadCommand.class).with("--data", data, "--file", file).output();
     assertThat(said).contains("1 lines are skipped: empty", "1 keys begin or end with a blank");
     assertThat(node.store.view().entries()).containsOnlyKeys("first", "second ");
   }

@@ -3,8 +3,8 @@ package io.pekkoraft.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.LoadFile;
-import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.Tools;
+import io.pekkoraft.cli.load.LoadCommand;
 import io.pekkoraft.cluster.Certificates;
 import io.pekkoraft.cluster.backup.BackupSets;
 import io.pekkoraft.log.GroupIdentity;
@@ -113,7 +113,7 @@ class ToolsOverHttpsTest {
 
   private String raft(int code, String... arguments) {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
-    int ended = RaftTool.run(variables, said, arguments);
+    int ended = Tools.raft(variables, said, arguments);
     assertThat(ended).as(said.toString(UTF_8)).isEqualTo(code);
     return said.toString(UTF_8);
   }
@@ -256,7 +256,7 @@ class ToolsOverHttpsTest {
   void a_file_is_loaded_over_https() throws Exception {
     Files.writeString(directory.resolve("keys.txt"), "first\nsecond\n");
     String address = "https://127.0.0.1:" + serve("node");
-    Program.java(LoadFile.class, "-XX:TieredStopAtLevel=1")
+    Program.java(LoadCommand.class, "-XX:TieredStopAtLevel=1")
         .with("--node", address, "--file", file("keys.txt"), "--timeout", "30s")
         .variables(variables)
         .variable("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"))

@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.bootstrap.local.RestoreTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.Counter;
 import io.pekkoraft.cluster.OperatorException;
@@ -74,7 +74,7 @@ class BackupTest {
   private static String restore(int code, Object... arguments) {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
-    assertThat(RestoreTool.run(said, words)).as(said.toString(UTF_8)).isEqualTo(code);
+    assertThat(Tools.restore(said, words)).as(said.toString(UTF_8)).isEqualTo(code);
     return said.toString(UTF_8);
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.bootstrap.local.RecoverTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.Counter;
 import io.pekkoraft.cluster.LostMajority;
 import io.pekkoraft.cluster.OperatorException;
@@ -206,7 +206,7 @@ public class LostMajorityTest {
     Release.V0_1_0.unpack("nodes.zip", directory);
     String survivor = directory.resolve("a").toString();
     ByteArrayOutputStream said = new ByteArrayOutputStream();
-    int code = RecoverTool.run(InputStream.nullInputStream(), said, survivor, "--into", survivor);
+    int code = Tools.recover(InputStream.nullInputStream(), said, survivor, "--into", survivor);
     assertThat(said.toString(UTF_8)).contains("is not empty").doesNotContain("delete", "plan:");
     assertThat(code).isEqualTo(2);
   }

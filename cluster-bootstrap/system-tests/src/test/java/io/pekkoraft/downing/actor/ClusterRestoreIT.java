@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.bootstrap.local.RecoverTool;
-import io.pekkoraft.bootstrap.local.RestoreTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.NodeAgent.State;
@@ -118,14 +117,14 @@ class ClusterRestoreIT {
   private void restore(GatedSystems nodes, int node) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     String into = nodes.data(node).toString();
-    int exit = RestoreTool.run(out, backups.toString(), "--into", into, "--id", "n" + node);
+    int exit = Tools.restore(out, backups.toString(), "--into", into, "--id", "n" + node);
     assertThat(exit).as(out.toString(UTF_8)).isZero();
   }
 
   private static void recover(GatedSystems nodes, int node) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     String survivor = nodes.data(node).toString();
-    int exit = RecoverTool.run(InputStream.nullInputStream(), out, survivor, "--yes");
+    int exit = Tools.recover(InputStream.nullInputStream(), out, survivor, "--yes");
     assertThat(exit).as(out.toString(UTF_8)).isZero();
   }
 

@@ -4,7 +4,7 @@ import static io.pekkoraft.journal.entities.PlacedJournal.each;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.cluster.backup.BackupSets;
@@ -204,7 +204,7 @@ class LostDisksIT {
 
   private static String raft(int exitCode, Object... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    int code = RaftTool.run(out, Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+    int code = Tools.raft(out, Stream.of(arguments).map(Object::toString).toArray(String[]::new));
     assertThat(code).as(out.toString(UTF_8)).isEqualTo(exitCode);
     return out.toString(UTF_8);
   }

@@ -6,7 +6,7 @@ import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.ready;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.testing.Program;
@@ -34,7 +34,7 @@ class MountedBucketTest {
 
   private static String raft(String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    assertThat(RaftTool.run(out, arguments)).as("%s", out).isZero();
+    assertThat(Tools.raft(out, arguments)).as("%s", out).isZero();
     return out.toString(UTF_8);
   }
 

@@ -4,7 +4,7 @@ import static io.pekkoraft.journal.entities.PlacedJournal.each;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.RecoverTool;
+import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.failover.ChildProcesses;
 import io.pekkoraft.failover.Report;
@@ -70,7 +70,7 @@ class ReplacedJournalIT {
     kill(ALL);
     ByteArrayOutputStream plan = new ByteArrayOutputStream();
     String survivor = directory.resolve("a/data").toString();
-    assertThat(RecoverTool.run(InputStream.nullInputStream(), plan, survivor, "--yes"))
+    assertThat(Tools.recover(InputStream.nullInputStream(), plan, survivor, "--yes"))
         .as(() -> plan.toString(UTF_8))
         .isZero();
     start("ad", "data");

@@ -9,7 +9,6 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.SessionSnapshot;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
-import io.pekkoraft.testkit.fullstack.group.CheckedStateMachine;
 import io.pekkoraft.testkit.safety.LogView;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -235,8 +234,8 @@ public record DurableLog(
     }
 
     /**
-     * Reads the index and hash that {@link CheckedStateMachine} writes into a snapshot. They come
-     * after the session data, if there is any.
+     * Reads the index and hash that the state machine of the kit's own tests writes into a
+     * snapshot. They come after the session data, if there is any.
      */
     private static StateMark mark(Storage snapshots, String name) throws IOException {
       try (StorageFile file = snapshots.openForReading(name)) {

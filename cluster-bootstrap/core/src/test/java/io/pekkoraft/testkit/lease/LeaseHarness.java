@@ -1,6 +1,5 @@
 package io.pekkoraft.testkit.lease;
 
-import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
@@ -9,7 +8,6 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
  * leases from one backend, and it can cut each of them off from that backend. All methods are
  * called on the test's threads, and may block.
  */
-@StableApi
 public interface LeaseHarness {
 
   /** One of the two actor systems. */

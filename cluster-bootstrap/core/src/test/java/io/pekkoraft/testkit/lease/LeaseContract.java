@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.lease.LeaseHarness.Side;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +41,6 @@ import org.junit.jupiter.api.Test;
  * completed.
  */
 @SuppressWarnings("MemberName") // test names are sentences in snake_case
-@StableApi
 public abstract class LeaseContract {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static final CountDownLatch NEVER = new CountDownLatch(1);
