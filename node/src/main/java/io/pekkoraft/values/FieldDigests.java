@@ -5,7 +5,6 @@ import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -18,10 +17,10 @@ public final class FieldDigests {
   private static final int MAX_NAMES = 8;
   private static final long[] ABSENT = {0};
 
-  private final Map<Field, long[]> sums = new IdentityHashMap<>();
+  private final IdentityHashMap<Field, long[]> sums = new IdentityHashMap<>();
 
   /** The contents of the caches that are not null, 0, false or empty. */
-  private final Map<Field, Set<Long>> filled = new IdentityHashMap<>();
+  private final IdentityHashMap<Field, Set<Long>> filled = new IdentityHashMap<>();
 
   private final Class<?> type;
   private final long data;
