@@ -51,10 +51,5 @@
       <artifactId>pekko-stream_3</artifactId>
       <version>${pekko.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-coordination_3</artifactId>
-      <version>${pekko.version}</version>
-    </dependency>
   </dependencies>
 </project>
