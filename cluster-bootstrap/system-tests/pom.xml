@@ -232,7 +232,7 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
-                  <projectsDirectory>../examples</projectsDirectory>
+                  <projectsDirectory>../../examples</projectsDirectory>
                   <pomIncludes>
                     <pomInclude>inventory/pom.xml</pomInclude>
                     <pomInclude>tutorial/pom.xml</pomInclude>
@@ -261,7 +261,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Applications with a member in them, built from src/it and ../examples, and run as jars: see ApplicationsIT. -->
+      <!-- Applications with a member in them, built from src/it and ../../examples, and run as jars: see ApplicationsIT. -->
       <id>applications</id>
       <properties>
         <!-- Further Java commands to run them by, with commas between them. -->
@@ -293,7 +293,7 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
-                  <projectsDirectory>../examples</projectsDirectory>
+                  <projectsDirectory>../../examples</projectsDirectory>
                   <cloneClean>false</cloneClean>
                   <pomIncludes>
                     <pomInclude>carts/pom.xml</pomInclude>

@@ -13,8 +13,8 @@
     <maven.compiler.source>25</maven.compiler.source>
     <maven.compiler.target>25</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <release.sources>../../examples/shaded-jar/src/main/java</release.sources>
-    <release.resources>../../examples/spring-boot/src/main/resources</release.resources>
+    <release.sources>../../../examples/shaded-jar/src/main/java</release.sources>
+    <release.resources>../../../examples/spring-boot/src/main/resources</release.resources>
   </properties>
 
   <repositories>

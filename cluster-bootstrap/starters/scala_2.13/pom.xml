@@ -37,7 +37,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-invoker-plugin</artifactId>
             <configuration>
-              <projectsDirectory>../../examples</projectsDirectory>
+              <projectsDirectory>../../../examples</projectsDirectory>
               <pomIncludes>
                 <pomInclude>scala-shop/pom.xml</pomInclude>
               </pomIncludes>

@@ -29,7 +29,8 @@ class DocumentedBlocksTest {
   @BeforeAll
   static void read() throws IOException {
     List<Path> files = new ArrayList<>(List.of(PROJECT.resolve("pom.xml")));
-    for (String module : List.of("persistence", "node", "testkit", "cluster-bootstrap")) {
+    for (String module :
+        List.of("persistence", "node", "testkit", "cluster-bootstrap", "examples")) {
       try (Stream<Path> all = Files.walk(PROJECT.resolve(module))) {
         all.filter(file -> file.toString().matches(".*\\.(java|scala|xml|sbt|kts)"))
             .filter(file -> !file.toString().contains("/target/"))

@@ -53,7 +53,7 @@ class DocumentedNamesTest {
     return Page.all().stream()
         .map(page ->
             new Page(
-                page.name(), page.text().replaceAll("(?s)/examples/carts/\\S+ -->\n```.*?```", "")))
+                page.name(), page.text().replaceAll("(?s)examples/carts/\\S+ -->\n```.*?```", "")))
         .flatMap(page -> page.blocks("hocon").stream().map(block -> Arguments.of(page, block)));
   }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class KubernetesFileTest {
   private static final Path FILES = Path.of("../docs/operations");
-  private static final Path CARTS = Path.of("examples/carts");
+  private static final Path CARTS = Path.of("../examples/carts");
   private static final Pattern VARIABLE =
       Pattern.compile(
           "name: ([A-Z_]+), (?:value: \"?([^ }\"]+)|valueFrom: .*(?:fieldPath|key): (\\S+))");

@@ -35,7 +35,7 @@ public record Page(String name, String text) {
     }
     pages.add(of("node/README.md"));
     pages.add(of("cluster-bootstrap/README.md"));
-    pages.add(of("cluster-bootstrap/examples/README.md"));
+    pages.add(of("examples/README.md"));
     return pages;
   }
 

@@ -40,7 +40,7 @@ class CartsScriptTest {
   }
 
   private String raft(String command) {
-    return Program.of("sh", Checkout.file("cluster-bootstrap/examples/carts/raft"))
+    return Program.of("sh", Checkout.file("examples/carts/raft"))
         .with(List.of(command.split(" ", -1)))
         .in(directory)
         .variable(

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("machine")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KubernetesIT {
-  private static final String CARTS = "cluster-bootstrap/examples/carts/";
+  private static final String CARTS = "examples/carts/";
   private static final String MANIFEST = CARTS + "kubernetes.yaml";
   private static final String SERVERS = "docs/operations/kubernetes.yaml";
 

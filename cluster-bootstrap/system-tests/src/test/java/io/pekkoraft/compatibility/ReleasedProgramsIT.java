@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("applications")
 class ReleasedProgramsIT {
   /** The directories in which the releases keep their example projects. */
-  private static final String PROJECTS = ".*/(src/it|examples)/[^/\\n]+|.*/src/release";
+  private static final String PROJECTS = "(.*/)?(src/it|examples)/[^/\\n]+|.*/src/release";
 
   private static final String SCALA_SHOP = "(scala-)?shop";
 
