@@ -106,7 +106,6 @@
         <raft.threads>2</raft.threads>
         <raft.keyvalue.seeds>2000</raft.keyvalue.seeds>
         <raft.fullstack.seeds>200</raft.fullstack.seeds>
-        <raft.shared.seeds>200</raft.shared.seeds>
         <raft.coordination.seeds>5000</raft.coordination.seeds>
       </properties>
       <build>
@@ -122,7 +121,6 @@
                 <raft.threads>${raft.threads}</raft.threads>
                 <raft.keyvalue.seeds>${raft.keyvalue.seeds}</raft.keyvalue.seeds>
                 <raft.fullstack.seeds>${raft.fullstack.seeds}</raft.fullstack.seeds>
-                <raft.shared.seeds>${raft.shared.seeds}</raft.shared.seeds>
                 <raft.coordination.seeds>${raft.coordination.seeds}</raft.coordination.seeds>
                 <raft.mutants>afresh</raft.mutants>
                 <raft.directed>true</raft.directed>

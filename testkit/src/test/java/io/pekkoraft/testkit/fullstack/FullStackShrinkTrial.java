@@ -15,7 +15,7 @@ public final class FullStackShrinkTrial implements LongFunction<@Nullable String
 
   @Override
   public @Nullable String apply(long seed) {
-    return FullStackTrial.inOwnLoader(() -> shrunk(FullStackPlan.of(seed)));
+    return OwnLoader.run(() -> shrunk(FullStackPlan.of(seed)));
   }
 
   private static @Nullable String shrunk(FullStackPlan plan) {

@@ -2,7 +2,6 @@ package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.testkit.InvariantViolation;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,19 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class FullStackTrial implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long seed) {
-    return inOwnLoader(() -> noticed(seed));
-  }
-
-  /** Sets the context class loader, so that Pekko loads the mutant's classes by name. */
-  static @Nullable String inOwnLoader(Supplier<@Nullable String> trial) {
-    Thread thread = Thread.currentThread();
-    ClassLoader before = thread.getContextClassLoader();
-    thread.setContextClassLoader(FullStackTrial.class.getClassLoader());
-    try {
-      return trial.get();
-    } finally {
-      thread.setContextClassLoader(before);
-    }
+    return OwnLoader.run(() -> noticed(seed));
   }
 
   private static @Nullable String noticed(long seed) {

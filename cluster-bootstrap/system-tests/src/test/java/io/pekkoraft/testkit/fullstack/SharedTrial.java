@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedTrial implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long seed) {
-    return FullStackTrial.inOwnLoader(() -> noticed(seed));
+    return OwnLoader.run(() -> noticed(seed));
   }
 
   private static @Nullable String noticed(long seed) {
