@@ -2,15 +2,11 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Codecs;
-import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.TypedStateMachine;
 import io.pekkoraft.codec.WireForms;
-import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.replicated.Command;
@@ -26,31 +22,19 @@ import io.pekkoraft.testkit.client.Requests;
 import io.pekkoraft.testkit.client.SimulatedGroup;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
-import io.pekkoraft.testkit.engine.WrittenLogs;
-import io.pekkoraft.testkit.fault.RandomFaults;
-import io.pekkoraft.testkit.fault.RecordedWorld;
-import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.fault.SwarmSetup;
-import io.pekkoraft.testkit.fault.SwarmWorld;
 import io.pekkoraft.testkit.invariant.CheckedSimulator;
-import io.pekkoraft.testkit.search.FaultPeriod;
 import io.pekkoraft.testkit.search.Story;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.SimulatedState;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
@@ -83,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  * happens between your calls. Use a cluster from one thread only.
  */
 @StableApi
-public final class Cluster extends MessagesInHand {
+public final class Cluster extends ClusterMembers {
   /**
    * The settings that {@link #of(int)} and the test kit's scenario files use: a heartbeat every 100
    * ms and an election timeout of 1 s.
@@ -107,14 +91,7 @@ public final class Cluster extends MessagesInHand {
    */
   public static final Duration ELECTION_LIMIT = Duration.ofSeconds(8);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-  /** The time limit for new members to catch up. */
-  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
-
-  private final Simulator simulation;
   private final Requests requests = new Requests(this);
-  private final WrittenLogs logs;
   private final Map<String, ReplicatedRef<?>> refs = new HashMap<>();
   private @Nullable ReplicatedClients replicated;
 
@@ -124,8 +101,6 @@ public final class Cluster extends MessagesInHand {
   @InternalApi
   public Cluster(Simulator simulation) {
     super(simulation);
-    this.simulation = simulation;
-    this.logs = new WrittenLogs(simulation);
     simulation.onUse(requests::takeOver);
     Pictures.made(() -> Picture.of(handle()));
   }
@@ -172,132 +147,9 @@ public final class Cluster extends MessagesInHand {
     return simulation;
   }
 
-  /** Returns the names of all members, whether they are running or not. */
-  public List<String> members() {
-    return others();
-  }
-
-  /** Returns the names of all members except the given ones. */
-  public List<String> others(String... names) {
-    List<String> others = new ArrayList<>();
-    for (SimulatedMember node : simulation.nodes()) {
-      if (!List.of(names).contains(node.id().value())) {
-        others.add(node.id().value());
-      }
-    }
-    return others;
-  }
-
-  // --- time
-
-  /** Lets this many milliseconds of virtual time pass. */
-  public void elapse(long millis) {
-    elapse(Duration.ofMillis(millis));
-  }
-
-  /**
-   * Lets virtual time pass. When this method returns, every event that was due in that time has
-   * happened.
-   */
-  public void elapse(Duration time) {
-    choices().checkTime();
-    requests.startQueued();
-    simulation.elapse(time);
-  }
-
-  /** Returns the virtual time since the start. */
-  public Duration now() {
-    return Duration.ofNanos(simulation.nowNanos());
-  }
-
-  /**
-   * Runs an action repeatedly, once per {@code gap} of virtual time from now on. Use it to simulate
-   * a client, for example.
-   */
-  public void every(Duration gap, Runnable what) {
-    simulation.schedule(
-        gap.toNanos(),
-        () -> {
-          what.run();
-          every(gap, what);
-        });
-  }
-
-  /**
-   * Lets virtual time pass until the condition is true.
-   *
-   * @param what a description of the condition, for the failure report
-   * @throws AssertionError if the condition is not true within {@code limit} of virtual time
-   */
-  public void await(String what, Duration limit, BooleanSupplier condition) {
-    choices().checkTime();
-    if (!simulation.await(condition, limit)) {
-      throw simulation
-          .invariants()
-          .violation(null, what, Story.waitedInVain(what, limit), keptBack(), null);
-    }
-  }
-
-  private String keptBack() {
-    int held = simulation.network().held().size();
-    return held == 0 ? "" : held + " messages are held until they are released";
-  }
-
-  /**
-   * Waits until there is a leader. A former leader that has not yet noticed its replacement does
-   * not count.
-   *
-   * @return the name of the leader
-   */
-  public String awaitLeader() {
-    return awaitLeaderAmong(others());
-  }
-
-  /**
-   * Waits until one of the given members is the leader of the highest term, and returns its name.
-   */
-  public String awaitLeaderAmong(List<String> names) {
-    String[] leader = new String[1];
-    await(
-        "a leader among " + names,
-        ELECTION_LIMIT,
-        () -> {
-          for (String name : names) {
-            if (member(name).isLeader() && term(name) == highestTerm()) {
-              leader[0] = name;
-              return true;
-            }
-          }
-          return false;
-        });
-    // A new group starts at the first version of its state machine, and raises the version once all
-    // members are known to support a newer one. Wait for that, or the group would stay at the first
-    // version if the test crashed a member now.
-    SimulatedMember elected = member(leader[0]);
-    simulation.await(
-        () -> !elected.awaitsVersion(), Duration.ofNanos(elected.electionTimeoutNanos()));
-    return leader[0];
-  }
-
-  /** Waits until a member has the given role, for at most {@code millis} of virtual time. */
-  public void awaitRole(String name, RaftStatus.Role role, long millis) {
-    await(name + " is " + role, Duration.ofMillis(millis), () -> member(name).kind() == role);
-  }
-
-  /** Waits until the member's state machine has applied the entry at {@code index}. */
-  public void awaitApplied(String name, long index) {
-    SimulatedMember node = member(name);
-    await(
-        name + " has applied " + index,
-        Duration.ofSeconds(30),
-        () -> node.isRunning() && simulation.invariants().appliedIndex(node) >= index);
-  }
-
-  /**
-   * Waits until all members have stored and applied the same entries. All members must be running.
-   */
-  public void awaitConverged() {
-    await("all members converge", Duration.ofSeconds(30), new Recovery(simulation)::isConverged);
+  @Override
+  Requests requests() {
+    return requests;
   }
 
   // --- clients
@@ -523,451 +375,5 @@ public final class Cluster extends MessagesInHand {
     } catch (CompletionException failed) {
       throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
     }
-  }
-
-  // --- members
-
-  /**
-   * Starts a new process with an empty disk. It is not a member until {@link #changeMembers} adds
-   * it.
-   *
-   * @return the name of the new process
-   */
-  public String join() {
-    SimulatedMember node = simulation.join();
-    node.start();
-    return node.id().value();
-  }
-
-  /** Like {@link #join}, but starts the new process as a witness. */
-  public String joinAsWitness() {
-    SimulatedMember node = simulation.join(true);
-    node.start();
-    return node.id().value();
-  }
-
-  /**
-   * Requests a membership change through a member, and returns at once. The change is carried out
-   * only if the group still has the members that {@link #configuration} returns at the time of this
-   * call.
-   *
-   * @param voters the members that should vote after the change
-   * @return the operation, which gets its outcome while virtual time passes
-   */
-  public MembersOperation changeMembers(String through, String... voters) {
-    return changeMembers(through, List.of(voters), List.of());
-  }
-
-  /**
-   * Requests a change of both the voters and the learners. A learner receives the log but does not
-   * vote.
-   *
-   * @throws IllegalArgumentException if these members are not a valid configuration
-   */
-  public MembersOperation changeMembers(
-      String through, List<String> voters, List<String> learners) {
-    step("change the voters to " + voters + " and the learners to " + learners);
-    return simulation
-        .operations()
-        .changeMembers(
-            member(through),
-            simulation.configuration(),
-            new Configuration(members(voters), members(learners)),
-            CATCH_UP_LIMIT,
-            CATCH_UP_LIMIT.plus(TIMEOUT));
-  }
-
-  private List<Member> members(List<String> names) {
-    return names.stream().map(name -> member(name).member()).toList();
-  }
-
-  /** Waits until the requested membership change is committed. */
-  public void awaitChanged(MembersOperation change) {
-    await(
-        "the members change: " + change,
-        CATCH_UP_LIMIT,
-        () -> change.outcome() instanceof MembershipOutcome.Changed);
-  }
-
-  /** Returns the members that the group has agreed on. */
-  public Configuration configuration() {
-    return simulation.configuration();
-  }
-
-  // --- faults
-
-  /** Drops all messages from one member to another. The opposite direction still works. */
-  public void cutOneWay(String from, String to) {
-    step("cut " + from + "->" + to);
-    simulation.network().cutOneWay(member(from).index(), member(to).index());
-    simulation.noteWorld("cut " + from + " -> " + to);
-  }
-
-  /** Drops all messages between two members, in both directions. */
-  public void cut(String one, String other) {
-    step("cut between " + one + " and " + other);
-    cutLink(one, other);
-  }
-
-  private void cutLink(String one, String other) {
-    simulation.network().cut(member(one).index(), member(other).index());
-    simulation.noteWorld("cut " + one + " - " + other);
-  }
-
-  /** Splits the network in two: the given members on one side, and all others on the other. */
-  public void partition(String... side) {
-    step("partition " + List.of(side) + " from " + others(side));
-    for (String name : side) {
-      others(side).forEach(other -> cutLink(name, other));
-    }
-  }
-
-  /** Drops all messages from and to a member. */
-  public void isolate(String name) {
-    step("isolate " + name);
-    others(name).forEach(other -> cutLink(name, other));
-  }
-
-  /**
-   * Restores all network links that were cut, and removes the rules that delay, drop, duplicate or
-   * reorder messages. Each {@link Hold} goes on keeping back its messages until {@link #releaseAll}
-   * or {@link #calm} is called.
-   */
-  public void heal() {
-    step("heal");
-    simulation.network().healAll();
-    simulation.network().rules().clear();
-    simulation.noteWorld("heal");
-  }
-
-  /**
-   * Kills a member's process. The seed decides whether a write in progress reaches the disk.
-   *
-   * @throws IllegalStateException if the member is already down
-   */
-  public void crash(String name) {
-    step("crash " + name);
-    member(name).running();
-    member(name).crash();
-  }
-
-  /**
-   * Kills a member's process, and lets the test decide what happens to a write in progress.
-   *
-   * @param written whether that write reaches the disk
-   */
-  public void crash(String name, boolean written) {
-    step("crash " + name);
-    member(name).running().storage().decideInFlight(written);
-    member(name).crash();
-  }
-
-  /**
-   * Starts a member that is down, from the data on its disk.
-   *
-   * @throws IllegalStateException if the member is running
-   */
-  public void start(String name) {
-    step("start " + name);
-    member(name).start();
-  }
-
-  /** Kills a member's process if it is running, and starts it again. */
-  public void restart(String name) {
-    step("restart " + name);
-    member(name).crash();
-    member(name).start();
-  }
-
-  /**
-   * Restarts a member with another state machine, as in a rolling upgrade or its rollback. All
-   * later starts of the member use that state machine too.
-   *
-   * @param newStateMachine creates the state machine, like the supplier that is passed to {@link
-   *     RaftTestKit#of}
-   * @throws IllegalStateException if the cluster was not created by a {@link RaftTestKit}
-   */
-  public void restart(String name, Supplier<? extends StateMachine> newStateMachine) {
-    simulation.workload().upgrade(member(name).id(), newStateMachine);
-    restart(name);
-  }
-
-  /**
-   * Freezes a member's process until {@link #resume}, like a long pause of a virtual machine. Its
-   * clock keeps running.
-   */
-  public void pause(String name) {
-    step("pause " + name);
-    member(name).running();
-    member(name).pause();
-  }
-
-  /** Lets a paused member continue. */
-  public void resume(String name) {
-    step("resume " + name);
-    member(name).resume();
-  }
-
-  /**
-   * Fires a member's election timer now, so that it tries to get elected even if there is a leader.
-   * The other members follow the normal rules: each refuses to vote for one election timeout after
-   * it has started or has heard from a leader.
-   *
-   * @throws IllegalStateException if the member has no election timer, because it is the leader or
-   *     does not take part in the group
-   */
-  public void fireElectionTimer(String name) {
-    step("fire the election timer of " + name);
-    member(name).running().timers().fireElectionTimer();
-    simulation.elapse(Duration.ZERO);
-  }
-
-  // --- disks
-
-  /**
-   * Appends one empty entry for each given term to the log of a member that is down.
-   *
-   * @throws IllegalArgumentException if Raft could not produce the resulting log
-   */
-  public void writeLog(String name, long... terms) {
-    for (long term : terms) {
-      logs.add(member(name), term, null);
-    }
-  }
-
-  /**
-   * Appends commands of one term to the disk of a member that is down. You can give the same
-   * entries to several members.
-   *
-   * @throws IllegalArgumentException if Raft could not produce the resulting log
-   */
-  public void writeLog(String name, long term, List<byte[]> commands) {
-    for (byte[] command : commands) {
-      logs.add(member(name), term, command);
-    }
-  }
-
-  /**
-   * Writes a current term and a vote to the disk of a member that is down.
-   *
-   * @param vote the member that it has voted for, or null for none
-   */
-  public void writeTerm(String name, long term, @Nullable String vote) {
-    logs.setTerm(member(name), term, vote == null ? null : member(vote).id());
-  }
-
-  /**
-   * Corrupts the newest entry on the disk of a member that is down. The member detects the damage
-   * when it starts, and does not take part in the group from then on.
-   *
-   * @throws IllegalStateException if the member is running, or has no entry outside a snapshot
-   */
-  public void damage(String name) {
-    step("damage the log of " + name);
-    SimulatedMember node = member(name);
-    if (node.isRunning() || !node.disk().damageLastEntry()) {
-      throw new IllegalStateException(
-          name + (node.isRunning() ? " runs" : " has no entry on its disk"));
-    }
-    node.damaged();
-  }
-
-  /**
-   * Replaces the disk of a member that is down with an empty one. The member then lacks its votes
-   * and the entries that it has acknowledged, so it does not take part in the group from then on.
-   *
-   * @throws IllegalStateException if the member is running
-   */
-  public void wipe(String name) {
-    step("wipe the disk of " + name);
-    member(name).wipe();
-  }
-
-  /** Keeps the member's writes from reaching its disk, until {@link #releaseWrites}. */
-  public void holdWrites(String name) {
-    step("hold the writes of " + name);
-    member(name).running().storage().holdWrites();
-  }
-
-  /** Lets the member's writes reach its disk again. */
-  public void releaseWrites(String name) {
-    step("release the writes of " + name);
-    member(name).running().storage().releaseWrites();
-  }
-
-  /**
-   * Blocks the member's state machine until {@link #releaseStateMachine} or the end of its process.
-   */
-  public void holdStateMachine(String name) {
-    step("hold the state machine of " + name);
-    member(name).running().hangStateMachine(true);
-  }
-
-  /** Lets a blocked state machine continue. */
-  public void releaseStateMachine(String name) {
-    step("release the state machine of " + name);
-    member(name).running().hangStateMachine(false);
-  }
-
-  /** Makes the member's disk {@code factor} times slower, until its process ends. */
-  public void slowDisk(String name, int factor) {
-    step("slow the disk of " + name + " by a factor of " + factor);
-    if (factor < 1) {
-      throw new IllegalArgumentException("the slowdown factor must be at least 1, not " + factor);
-    }
-    member(name).running().storage().slowDisk(factor, Long.MAX_VALUE);
-  }
-
-  /**
-   * Makes the member's next write fail. The seed decides whether the data is stored anyway. From
-   * then on the member does not take part in the group until it is {@link #restart restarted}.
-   */
-  public void failNextWrite(String name) {
-    step("fail the next write of " + name);
-    member(name).running().storage().failNextWrite();
-  }
-
-  /**
-   * Makes the member's next write fail, and lets the test decide what happens to the data.
-   *
-   * @param stored whether the data reaches the disk despite the failure
-   */
-  public void failNextWrite(String name, boolean stored) {
-    member(name).running().storage().decideInFlight(stored);
-    failNextWrite(name);
-  }
-
-  /**
-   * Injects random faults, such as crashes and network cuts, while {@code time} of virtual time
-   * passes. The faults follow from the seed, and they have ended when the method returns.
-   * Meanwhile, clients propose the commands of {@link RaftTestKit#commands} through any member.
-   * Call {@link #checkRecovery} afterwards to check that the group recovers.
-   *
-   * <p>If {@code time} is at least a minute and the seed is an even number, the run begins with
-   * long outages: one member after the other is cut off or paused for 15 s.
-   */
-  public void faults(Duration time) {
-    injectFaults(time, null);
-  }
-
-  /**
-   * Like {@link #faults(Duration)}, but injects only the given faults, for a regression test.
-   *
-   * @param steps one fault per line, in the format of a failure report, such as {@code at 4 s for
-   *     15 s: isolate leader}. The times are measured from this call
-   * @throws IllegalArgumentException if a step is not valid
-   */
-  public void faults(Duration time, String steps) {
-    injectFaults(time, Objects.requireNonNull(steps, "steps"));
-  }
-
-  private void injectFaults(Duration time, @Nullable String steps) {
-    SplittableRandom random = new SplittableRandom(simulation.random().nextLong());
-    FaultPeriod period = new FaultPeriod(choices(), time, simulation::schedule);
-    RecordedWorld world = new RecordedWorld(simulation, period);
-    new RandomFaults(simulation, random, world, period.start(steps, simulation.seed())).run(time);
-  }
-
-  /**
-   * Ends all faults. This method calls {@link #heal}, delivers all held messages and stops holding
-   * new ones, and starts or resumes all members. It also unblocks the members' disks and state
-   * machines, and lets them run at normal speed again.
-   */
-  public void calm() {
-    releaseAll();
-    heal();
-    new SwarmWorld(simulation).calm();
-  }
-
-  /**
-   * Ends all faults like {@link #calm}, and then checks that the group recovers. A leader must be
-   * elected, a command must be committed, and all members must converge. Each of these steps has a
-   * time limit.
-   *
-   * @throws InvariantViolation if one of these does not happen; the message says which
-   */
-  public void checkRecovery() {
-    step("check the recovery");
-    calm();
-    new Recovery(simulation).check(() -> {});
-  }
-
-  // --- inspection
-
-  /** Returns a human-readable report of the members and of the last events of the run. */
-  public String report(String headline) {
-    return simulation.fullReport(headline, "");
-  }
-
-  /** Returns the name of the leader of the highest term, or null if there is none. */
-  public @Nullable String leader() {
-    for (String name : members()) {
-      if (member(name).isLeader() && term(name) == highestTerm()) {
-        return name;
-      }
-    }
-    return null;
-  }
-
-  public boolean isRunning(String name) {
-    return member(name).isRunning();
-  }
-
-  /** Returns the status of a running member, as it would report it in production. */
-  public RaftStatus status(String name) {
-    return member(name).status();
-  }
-
-  /** Returns the index of the last entry that the member has applied, or 0 before the first. */
-  public long appliedIndex(String name) {
-    return simulation.invariants().appliedIndex(member(name));
-  }
-
-  /**
-   * From now on, an error of the application does not fail the test if the exception or one of its
-   * causes has this type.
-   *
-   * @return a view of these exceptions. It has one for each member on which a handler has thrown
-   */
-  public <E extends Throwable> List<E> expectError(Class<E> type) {
-    return simulation.oversights().expect(type);
-  }
-
-  /** Makes the last checks of a test that has passed so far. */
-  @InternalApi
-  public void finish() {
-    simulation.oversights().finish(simulation.commands()::finish);
-  }
-
-  /**
-   * From now on, the test does not fail if this member fails or raises one of its {@link #alarms}.
-   */
-  public void expectAlarm(String name) {
-    simulation.invariants().expectFailure(member(name));
-  }
-
-  /**
-   * Returns the alarms that the member has raised. An alarm reports a problem that needs an
-   * operator.
-   */
-  public List<String> alarms(String name) {
-    return simulation.invariants().alarms(member(name));
-  }
-
-  public RaftStatus.Role role(String name) {
-    return member(name).kind();
-  }
-
-  public long term(String name) {
-    return member(name).state().term();
-  }
-
-  /** Returns the highest term of any running member, or 0 if none is running. */
-  public long highestTerm() {
-    return simulation.nodes().stream()
-        .filter(SimulatedMember::isRunning)
-        .mapToLong(node -> node.state().term())
-        .max()
-        .orElse(0);
   }
 }

@@ -24,7 +24,7 @@ import org.apache.pekko.annotation.InternalApi;
 abstract class MessagesInHand {
   private static final int MOST_ORDERS = 10_000;
 
-  private final Simulator simulation;
+  final Simulator simulation;
   private final Choices choices;
   private final Simulation handle;
   private final List<Envelope> left = new ArrayList<>();
