@@ -3,8 +3,10 @@ package io.pekkoraft.server;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.SequencedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,13 +18,23 @@ import java.util.regex.Pattern;
  * comment with no setting after it is the introduction to its section. Comments are Markdown, in
  * which indented lines are code and the names of pages become links. A line that lets a variable
  * override a setting is left out, because the comment names the variable.
+ *
+ * <p>The settings that only connect the library to Pekko are gathered in a last section. A section
+ * that has nothing else is left out.
  */
 final class ConfigurationPage {
   private static final Pattern SETTING = Pattern.compile("(\\S+) = (.*)");
   private static final Pattern PAGE = Pattern.compile("docs/((?:[\\w-]+/)*([\\w-]+\\.md))");
 
-  private final StringBuilder contents = new StringBuilder();
-  private final StringBuilder sections = new StringBuilder();
+  /** Matches the settings that users do not set: plugins, their safeguards, and dispatchers. */
+  private static final Pattern WIRING =
+      Pattern.compile(
+          "\\.(class|mailbox-type|downing\\.lease|write-response-global-order|replay-filter"
+              + "|recovery-event-timeout|circuit-breaker)\\b|storage-provider|dispatcher");
+
+  private final SequencedMap<String, StringBuilder> sections = new LinkedHashMap<>();
+  private final StringBuilder wiring =
+      new StringBuilder("\nThese settings connect the library to Pekko. You need not set them.\n");
   private final List<String> described = new ArrayList<>();
   private final Deque<String> blocks = new ArrayDeque<>();
   private final List<String> comment = new ArrayList<>();
@@ -38,7 +50,7 @@ final class ConfigurationPage {
       }
       afterComment = line.startsWith("#") && !line.startsWith("## ");
       if (line.startsWith("## ")) {
-        startSection(line.substring(3));
+        sections.put(line.substring(3), new StringBuilder());
         inSection = true;
       } else if (line.startsWith("#")) {
         if (inSection) {
@@ -64,30 +76,38 @@ final class ConfigurationPage {
 
   /** Returns a table of contents and the sections. */
   String markdown() {
-    return contents.toString() + sections;
-  }
+    var all = new LinkedHashMap<>(sections);
+    all.values().removeIf(StringBuilder::isEmpty);
+    all.put("Plugins and dispatchers", wiring);
 
-  private void startSection(String title) {
-    String anchor = title.toLowerCase(Locale.ROOT).replace(' ', '-');
-    contents.append("- [").append(title).append("](#").append(anchor).append(")\n");
-    sections.append("\n## ").append(title).append('\n');
+    StringBuilder contents = new StringBuilder();
+    StringBuilder text = new StringBuilder();
+    for (var section : all.entrySet()) {
+      String title = section.getKey();
+      String anchor = title.toLowerCase(Locale.ROOT).replace(' ', '-');
+      contents.append("- [").append(title).append("](#").append(anchor).append(")\n");
+      text.append("\n## ").append(title).append('\n').append(section.getValue());
+    }
+    return contents.toString() + text;
   }
 
   private void endEntry() {
     if (comment.isEmpty()) {
       return;
     }
-    sections.append('\n');
+    boolean isWiring = !settings.isEmpty() && WIRING.matcher(described.getLast()).find();
+    StringBuilder section = isWiring ? wiring : sections.lastEntry().getValue();
+    section.append('\n');
     if (!settings.isEmpty()) {
-      sections.append("- ").append(String.join("<br>\n  ", settings)).append("\n\n");
+      section.append("- ").append(String.join("<br>\n  ", settings)).append("\n\n");
     }
     for (String line : comment) {
       if (!line.isEmpty()) {
-        sections.append(settings.isEmpty() ? "" : "  ");
-        sections.append(
+        section.append(settings.isEmpty() ? "" : "  ");
+        section.append(
             line.startsWith("  ") ? "  " + line : PAGE.matcher(line).replaceAll("[$2]($1)"));
       }
-      sections.append('\n');
+      section.append('\n');
     }
     comment.clear();
     settings.clear();
