@@ -60,7 +60,10 @@ class DocumentedExamplesTest {
     String[] parts = Files.readString(root().resolve("docs/scenarios.md")).split("```\n", -1);
     ScenarioRunner.check(Files.writeString(directory.resolve("example.scenario"), parts[1]));
     assertThat(Scenario.parse("all steps", parts[4] + parts[6]).covers()).contains("E02");
-    ScenarioRunner.check(Files.writeString(directory.resolve("stale-grant.scenario"), parts[8]));
+
+    String page = Files.readString(root().resolve("docs/internals/simulation.md"));
+    String stale = page.substring(page.indexOf("## Stale grants")).split("```\n", -1)[1];
+    ScenarioRunner.check(Files.writeString(directory.resolve("stale-grant.scenario"), stale));
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the message sizes that {@code docs/cluster.md} states. */
+/** Checks the message sizes that {@code docs/internals/downing.md} states. */
 class DowningSerializerTest {
   private static final ClusterNode NODE = new ClusterNode("pekko://shopping@10.100.20.30:17355", 1);
 
