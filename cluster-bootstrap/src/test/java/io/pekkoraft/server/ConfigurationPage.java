@@ -19,22 +19,31 @@ import java.util.regex.Pattern;
  * which indented lines are code and the names of pages become links. A line that lets a variable
  * override a setting is left out, because the comment names the variable.
  *
- * <p>The settings that only connect the library to Pekko are gathered in a last section. A section
- * that has nothing else is left out.
+ * <p>The settings of dispatchers and plugins, which users do not set, are gathered in a last
+ * section, and those of plugins are only listed. A section that has nothing else is left out.
  */
 final class ConfigurationPage {
   private static final Pattern SETTING = Pattern.compile("(\\S+) = (.*)");
   private static final Pattern PAGE = Pattern.compile("docs/((?:[\\w-]+/)*([\\w-]+\\.md))");
-
-  /** Matches the settings that users do not set: plugins, their safeguards, and dispatchers. */
-  private static final Pattern WIRING =
+  private static final Pattern DISPATCHER = Pattern.compile("dispatcher\\.");
+  private static final Pattern PLUGIN =
       Pattern.compile(
-          "\\.(class|mailbox-type|downing\\.lease|write-response-global-order|replay-filter"
-              + "|recovery-event-timeout|circuit-breaker)\\b|storage-provider|dispatcher");
+          "(\\.class|mailbox-type|storage-provider|-dispatcher|global-order|event-timeout)$"
+              + "|\\.(downing\\.lease|replay-filter|circuit-breaker)\\.");
+
+  private static final String LAST_SECTION =
+      """
+
+      These settings connect the library to Pekko, and you need not set them. The dispatchers are:
+      %s
+      The remaining settings belong to plugins. The comments in the `reference.conf` files give the reasons for their values.
+
+      %s\
+      """;
 
   private final SequencedMap<String, StringBuilder> sections = new LinkedHashMap<>();
-  private final StringBuilder wiring =
-      new StringBuilder("\nThese settings connect the library to Pekko. You need not set them.\n");
+  private final StringBuilder dispatchers = new StringBuilder();
+  private final StringBuilder plugins = new StringBuilder();
   private final List<String> described = new ArrayList<>();
   private final Deque<String> blocks = new ArrayDeque<>();
   private final List<String> comment = new ArrayList<>();
@@ -78,7 +87,8 @@ final class ConfigurationPage {
   String markdown() {
     var all = new LinkedHashMap<>(sections);
     all.values().removeIf(StringBuilder::isEmpty);
-    all.put("Plugins and dispatchers", wiring);
+    String last = LAST_SECTION.formatted(dispatchers, plugins);
+    all.put("Plugins and dispatchers", new StringBuilder(last));
 
     StringBuilder contents = new StringBuilder();
     StringBuilder text = new StringBuilder();
@@ -95,8 +105,17 @@ final class ConfigurationPage {
     if (comment.isEmpty()) {
       return;
     }
-    boolean isWiring = !settings.isEmpty() && WIRING.matcher(described.getLast()).find();
-    StringBuilder section = isWiring ? wiring : sections.lastEntry().getValue();
+    String path = settings.isEmpty() ? "" : described.getLast();
+    if (PLUGIN.matcher(path).find()) {
+      plugins.append("- ").append(String.join("<br>\n  ", settings)).append('\n');
+    } else {
+      describe(DISPATCHER.matcher(path).find() ? dispatchers : sections.lastEntry().getValue());
+    }
+    comment.clear();
+    settings.clear();
+  }
+
+  private void describe(StringBuilder section) {
     section.append('\n');
     if (!settings.isEmpty()) {
       section.append("- ").append(String.join("<br>\n  ", settings)).append("\n\n");
@@ -109,7 +128,5 @@ final class ConfigurationPage {
       }
       section.append('\n');
     }
-    comment.clear();
-    settings.clear();
   }
 }

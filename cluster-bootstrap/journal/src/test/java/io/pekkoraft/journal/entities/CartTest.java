@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 class CartTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  // docs: begin test
   @Test
   void a_cart_survives_the_loss_of_its_node() {
     ApplicationTestKit kit =
@@ -37,5 +36,4 @@ class CartTest {
     ActorRef<Cart.Add> cart = system.systemActorOf(new Cart("17"), "cart", Props.empty());
     return AskPattern.ask(cart, replyTo -> new Cart.Add(item, replyTo), LIMIT, system.scheduler());
   }
-  // docs: end
 }
