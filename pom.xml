@@ -33,7 +33,7 @@
   </scm>
 
   <!--
-    Dependencies point one way: persistence <- node <- core <- journal, server <- cluster-bootstrap <- starters.
+    Dependencies point one way: persistence <- node <- core <- journal <- tool <- server <- cluster-bootstrap, starters.
     testkit uses node and persistence, and the modules below cluster-bootstrap are tested with it.
   -->
   <modules>
@@ -42,6 +42,7 @@
     <module>testkit</module>
     <module>cluster-bootstrap/core</module>
     <module>cluster-bootstrap/journal</module>
+    <module>cluster-bootstrap/tool</module>
     <module>cluster-bootstrap/server</module>
     <module>cluster-bootstrap</module>
     <module>cluster-bootstrap/starters</module>
@@ -214,12 +215,12 @@
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-server-app</artifactId>
+        <artifactId>pekko-raft-tool</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+        <artifactId>pekko-raft-server-app</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -12,17 +12,18 @@
 
   <artifactId>pekko-raft-cluster-bootstrap</artifactId>
   <name>pekko-raft-cluster-bootstrap</name>
-  <description>The core, the journal and the server in one dependency, without the large libraries of the last two</description>
+  <description>The archive of the server, and the checks of the architecture and the manual</description>
 
   <properties>
     <java.module.name>io.pekkoraft.bootstrap</java.module.name>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <flatten.mode>ossrh</flatten.mode>
   </properties>
 
   <!--
-    This artifact has no code. It gives a project the classes and the libraries that it gave when it was one jar, and
-    names those libraries itself, so that Maven chooses between versions as it did then. The provided libraries are
-    for the tests, and for the comparison with earlier releases.
+    This module has no code, and is not published. Its dependencies are the jars of the archive. The provided libraries
+    are for the tests, and for the comparison with earlier releases.
   -->
   <dependencies>
     <dependency>
@@ -30,6 +31,7 @@
       <artifactId>pekko-raft-core</artifactId>
     </dependency>
     <dependency>
+      <!-- For raft journal, which asks an application and needs no RocksDB. -->
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-journal-plugin</artifactId>
       <exclusions>
@@ -42,88 +44,11 @@
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-server-app</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.apache.pekko</groupId>
-          <artifactId>pekko-http_${scala.binary.version}</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>micrometer-registry-prometheus</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>ch.qos.logback</groupId>
-          <artifactId>logback-classic</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.pekkoraft</groupId>
-          <artifactId>pekko-raft-testkit</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-node</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-http_${scala.binary.version}</artifactId>
-      <!-- For the server; an application that embeds groups needs no HTTP server. -->
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-      <version>${jackson.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <version>${picocli.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-stream_${scala.binary.version}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence-typed_${scala.binary.version}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-typed_${scala.binary.version}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <scope>provided</scope>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-slf4j_${scala.binary.version}</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-testkit</artifactId>
-      <!-- For bin/raft, which draws incidents with it; no class here uses it. -->
-      <scope>runtime</scope>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- Brought by applications that measure with it. -->
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- For the server. -->
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -133,11 +58,10 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <!-- The parent would otherwise limit it to the tests. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
-      <!-- For the server; an application has a logger of its own. -->
-      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -175,37 +99,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- A checkout that has built 0.3.0 still has its classes here, and they would get into the jar. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>no-classes</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}</directory>
-                  <excludes>
-                    <exclude>META-INF/**</exclude>
-                  </excludes>
-                </fileset>
-                <fileset>
-                  <directory>${project.build.directory}/lib</directory>
-                  <includes>
-                    <include>pekko-raft-*-0.1.0-SNAPSHOT.jar</include>
-                  </includes>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- The server is the jars of target/lib. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -229,7 +122,7 @@
 
   <profiles>
     <profile>
-      <!-- The three jars together are compared with the one jar of earlier releases. -->
+      <!-- The four jars together are compared with the one jar of earlier releases. -->
       <id>lint</id>
       <build>
         <plugins>
@@ -243,6 +136,9 @@
                 </configurationFile>
                 <configurationFile>
                   <path>${project.basedir}/journal/target/pekko-raft-journal-plugin-${project.version}.jar</path>
+                </configurationFile>
+                <configurationFile>
+                  <path>${project.basedir}/tool/target/pekko-raft-tool-${project.version}.jar</path>
                 </configurationFile>
                 <configurationFile>
                   <path>${project.basedir}/server/target/pekko-raft-server-app-${project.version}.jar</path>

@@ -19,7 +19,7 @@
     <java.module.name>io.pekkoraft.journal</java.module.name>
     <flatten.mode>ossrh</flatten.mode>
     <test.jar.phase>package</test.jar.phase>
-    <!-- cluster-bootstrap compares its three jars together with the one jar of earlier releases. -->
+    <!-- cluster-bootstrap compares its four jars together with the one jar of earlier releases. -->
     <japicmp.skip>true</japicmp.skip>
   </properties>
 

@@ -13,13 +13,13 @@
 
   <artifactId>pekko-raft-server-app</artifactId>
   <name>pekko-raft-server-app</name>
-  <description>The server, its status page, and the command raft</description>
+  <description>The server and its status page</description>
 
   <properties>
     <java.module.name>io.pekkoraft.server</java.module.name>
     <flatten.mode>ossrh</flatten.mode>
     <test.jar.phase>package</test.jar.phase>
-    <!-- cluster-bootstrap compares its three jars together with the one jar of earlier releases. -->
+    <!-- cluster-bootstrap compares its four jars together with the one jar of earlier releases. -->
     <japicmp.skip>true</japicmp.skip>
   </properties>
 
@@ -27,6 +27,10 @@
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-tool</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -58,7 +62,7 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- For MigrateJournal, which runs on the class path of an application that has the journal. -->
+      <!-- For the status page of an application that has the journal. -->
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-journal-plugin</artifactId>
       <scope>provided</scope>
@@ -110,7 +114,45 @@
             </exclusion>
           </exclusions>
         </dependency>
+        <dependency>
+          <groupId>io.pekkoraft</groupId>
+          <artifactId>pekko-raft-tool</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <!-- In the second tier, the project in src/it starts the server with this dependency alone. -->
+      <id>ci</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-invoker-plugin</artifactId>
+            <configuration>
+              <goals>
+                <goal>process-sources</goal>
+              </goals>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>install</goal>
+                  <goal>run</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The parent of the BOM and of the starters, which have dependencies and no code. Never put code into a starter: a
-  project that names it with the type pom, as it had to up to 0.3.0, gets the dependencies but not the jar.
+  The parent of the BOM and of the starters for Scala, which have dependencies and no code. Never put code into a
+  starter: a project that names it with the type pom gets the dependencies but not the jar.
   They do not inherit from pekko-raft-parent, because the BOM would then manage the versions of all our libraries, and
   the build would have to download Pekko for Scala 3. The starters for Scala are not named after the jars, because sbt
   refuses a build that has both "x" and "x_3". PublishedPomsTest keeps them in step with the modules.
@@ -41,12 +41,10 @@
 
   <modules>
     <module>bom</module>
-    <module>server</module>
     <module>scala_2.13</module>
     <module>scala_3</module>
     <module>scala-testkit_2.13</module>
     <module>scala-testkit_3</module>
-    <module>journal</module>
     <module>scala-journal_2.13</module>
     <module>scala-journal_3</module>
   </modules>
@@ -59,9 +57,6 @@
     <pekko.version>1.7.0</pekko.version>
     <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <pekko.http.version>1.4.2</pekko.http.version>
-    <micrometer.version>1.18.1</micrometer.version>
-    <logback.version>1.6.10</logback.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <!-- The starters set this to package. -->
     <empty.jar.phase>none</empty.jar.phase>

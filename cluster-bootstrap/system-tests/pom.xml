@@ -61,6 +61,7 @@
       <!-- It builds the archive, and the jars that the scripts in bin run. -->
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.pekkoraft</groupId>
@@ -77,6 +78,18 @@
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-journal-plugin</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-tool</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <exclusions>

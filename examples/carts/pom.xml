@@ -64,7 +64,12 @@
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-journal-plugin</artifactId>
     </dependency>
-    <!-- The status page, and the commands raft and MigrateJournal. It also brings Micrometer's registry for Prometheus. -->
+    <!-- The commands raft and MigrateJournal. -->
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-tool</artifactId>
+    </dependency>
+    <!-- The status page. It also brings Micrometer's registry for Prometheus. -->
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-server-app</artifactId>

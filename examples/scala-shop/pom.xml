@@ -37,7 +37,6 @@
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-scala_2.13</artifactId>
       <version>0.7.0-SNAPSHOT</version>
-      <type>pom</type>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -47,7 +47,6 @@
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>${release.artifact}</artifactId>
-      <type>${release.type}</type>
     </dependency>
   </dependencies>
 

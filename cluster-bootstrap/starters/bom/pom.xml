@@ -44,21 +44,16 @@
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-tool</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
         <artifactId>pekko-raft-server-app</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-cluster-bootstrap</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-server</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
         <artifactId>pekko-raft-scala_2.13</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -79,11 +74,6 @@
       </dependency>
       <dependency>
         <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-journal</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
         <artifactId>pekko-raft-scala-journal_2.13</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -91,55 +81,6 @@
         <groupId>io.pekkoraft</groupId>
         <artifactId>pekko-raft-scala-journal_3</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <!-- The same artifacts had no jars up to 0.3.0, so older projects name them with this type. -->
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-server</artifactId>
-        <version>${project.version}</version>
-        <type>pom</type>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-scala_2.13</artifactId>
-        <version>${project.version}</version>
-        <type>pom</type>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-scala_3</artifactId>
-        <version>${project.version}</version>
-        <type>pom</type>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-scala-testkit_2.13</artifactId>
-        <version>${project.version}</version>
-        <type>pom</type>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-scala-testkit_3</artifactId>
-        <version>${project.version}</version>
-        <type>pom</type>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-journal</artifactId>
-        <version>${project.version}</version>
-        <type>pom</type>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-scala-journal_2.13</artifactId>
-        <version>${project.version}</version>
-        <type>pom</type>
-      </dependency>
-      <dependency>
-        <groupId>io.pekkoraft</groupId>
-        <artifactId>pekko-raft-scala-journal_3</artifactId>
-        <version>${project.version}</version>
-        <type>pom</type>
       </dependency>
       <!-- Maven takes the version that it meets first, so other libraries could replace these with older ones. -->
       <dependency>

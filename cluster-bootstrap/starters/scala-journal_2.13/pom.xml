@@ -13,7 +13,7 @@
   <artifactId>pekko-raft-scala-journal_2.13</artifactId>
   <packaging>pom</packaging>
   <name>pekko-raft-scala-journal_2.13</name>
-  <description>pekko-raft-journal with Pekko for Scala 2.13</description>
+  <description>pekko-raft-scala and the replicated journal, with Pekko for Scala 2.13</description>
 
   <properties>
     <empty.jar.phase>package</empty.jar.phase>
@@ -23,14 +23,13 @@
     <dependency>
       <!-- It also brings Persistence Query, as a dependency of Pekko's typed persistence. -->
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <artifactId>pekko-raft-scala_2.13</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-      <version>${rocksdb.version}</version>
-      <scope>runtime</scope>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-journal-plugin</artifactId>
+      <version>${project.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -13,7 +13,7 @@
   <artifactId>pekko-raft-scala-journal_3</artifactId>
   <packaging>pom</packaging>
   <name>pekko-raft-scala-journal_3</name>
-  <description>pekko-raft-journal with Pekko for Scala 3</description>
+  <description>pekko-raft-scala and the replicated journal, with Pekko for Scala 3</description>
 
   <properties>
     <empty.jar.phase>package</empty.jar.phase>
@@ -27,10 +27,15 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-      <version>${rocksdb.version}</version>
-      <scope>runtime</scope>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-journal-plugin</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 </project>

@@ -13,7 +13,7 @@
   <artifactId>pekko-raft-scala_2.13</artifactId>
   <packaging>pom</packaging>
   <name>pekko-raft-scala_2.13</name>
-  <description>pekko-raft-cluster-bootstrap with Pekko for Scala 2.13</description>
+  <description>pekko-raft-core, the commands and the status page, with Pekko for Scala 2.13</description>
 
   <properties>
     <empty.jar.phase>package</empty.jar.phase>
@@ -22,8 +22,25 @@
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <artifactId>pekko-raft-core</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-tool</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <!-- For the status page. An application that serves it brings Pekko HTTP itself. -->
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-server-app</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

@@ -13,7 +13,7 @@
   <artifactId>pekko-raft-scala_3</artifactId>
   <packaging>pom</packaging>
   <name>pekko-raft-scala_3</name>
-  <description>pekko-raft-cluster-bootstrap with Pekko for Scala 3</description>
+  <description>pekko-raft-core, the commands and the status page, with Pekko for Scala 3</description>
 
   <properties>
     <empty.jar.phase>package</empty.jar.phase>
@@ -22,11 +22,34 @@
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <artifactId>pekko-raft-core</artifactId>
       <version>${project.version}</version>
       <exclusions>
         <exclusion>
           <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-tool</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- For the status page. An application that serves it brings Pekko HTTP itself. -->
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-server-app</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>

@@ -64,7 +64,10 @@ final class ArchitectureTest {
   private static final String ROOT = "io.pekkoraft.";
   private static final String TESTKIT = "io.pekkoraft.testkit..";
   private static final String[] SERVER_AND_TOOLS = {
-    "io.pekkoraft.bootstrap..", "io.pekkoraft.server..", "io.pekkoraft.cli.."
+    "io.pekkoraft.bootstrap..",
+    "io.pekkoraft.server..",
+    "io.pekkoraft.cli..",
+    "io.pekkoraft.admin.."
   };
 
   /** The packages with pure decision logic. */
@@ -82,10 +85,10 @@ final class ArchitectureTest {
   private static final List<String> LAYERS =
       List.of(
           "bootstrap",
-          "cli",
           "server",
           "bootstrap.page",
-          "server.health",
+          "cli",
+          "admin",
           "journal",
           "journal.operator",
           "journal.migration",

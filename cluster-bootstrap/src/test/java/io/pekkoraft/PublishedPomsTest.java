@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
 import javax.xml.xpath.XPathNodes;
@@ -30,6 +31,10 @@ class PublishedPomsTest {
   private static final String PASSED_ON =
       "/project/dependencies/dependency[not(optional='true' or scope='test' or scope='provided')]";
 
+  /** Selects those of them from which all of Pekko is excluded. */
+  private static final String WITHOUT_PEKKO =
+      PASSED_ON + "[exclusions/exclusion[groupId='org.apache.pekko' and artifactId='*']]";
+
   /** Returns the text of each element that an XPath expression selects in a directory's POM. */
   private static List<String> select(String directory, String path) throws Exception {
     Document pom =
@@ -44,56 +49,69 @@ class PublishedPomsTest {
     return texts;
   }
 
-  /** Maps the artifact id of each module that builds a jar to the module's directory. */
+  /** Maps the artifact id of each module that publishes a jar to the module's directory. */
   private static Map<String, String> modules() throws Exception {
     Map<String, String> modules = new TreeMap<>();
     for (String module : select(ROOT, "/project/modules/module[not(contains(., 'starters'))]")) {
-      modules.put(select(ROOT + "/" + module, "/project/artifactId").get(0), ROOT + "/" + module);
+      String directory = ROOT + "/" + module;
+      select(directory, "/project[not(properties/maven.deploy.skip='true')]/artifactId")
+          .forEach(artifact -> modules.put(artifact, directory));
     }
     return modules;
   }
 
-  /** Returns the transitive dependencies that a project gets by depending on this artifact. */
+  /**
+   * Returns the transitive dependencies that a project gets by depending on this artifact. Of the
+   * exclusions, it knows only that of everything.
+   */
   private static Set<String> brought(String artifact) throws Exception {
     String directory =
         modules().getOrDefault(artifact, POMS + "/" + artifact.substring("pekko-raft-".length()));
     Set<String> all = new TreeSet<>();
     for (String dependency : select(directory, PASSED_ON + "/artifactId")) {
       all.add(dependency);
-      if (dependency.startsWith("pekko-raft-")) {
-        Set<String> further = brought(dependency);
-        String excluded = PASSED_ON + "[artifactId='" + dependency + "']//exclusion/artifactId";
-        select(directory, excluded).forEach(further::remove);
-        all.addAll(further);
+      String excluded = PASSED_ON + "[artifactId='" + dependency + "']//exclusion/groupId";
+      if (dependency.startsWith("pekko-raft-") && !select(directory, excluded).contains("*")) {
+        all.addAll(brought(dependency));
       }
     }
     return all;
   }
 
   /**
-   * Returns the Scala 3 names of the Scala libraries that a module depends on, directly or through
-   * other modules.
+   * Returns the Scala 3 names of the Scala libraries that the modules depend on, directly or
+   * through other modules.
    */
-  private static Set<String> scala3Libraries(String module) throws Exception {
+  private static Set<String> scala3Libraries(List<String> modules) throws Exception {
     Set<String> libraries = new TreeSet<>();
-    for (String artifact : brought("pekko-raft-" + module)) {
-      if (artifact.contains("_")) {
-        libraries.add(artifact.substring(0, artifact.indexOf('_')) + "_3");
+    for (String module : modules) {
+      for (String artifact : brought(module)) {
+        if (artifact.contains("_")) {
+          libraries.add(artifact.substring(0, artifact.indexOf('_')) + "_3");
+        }
       }
     }
     return libraries;
   }
 
   @ParameterizedTest
-  @CsvSource({"scala_3, cluster-bootstrap", "scala-testkit_3, testkit"})
-  void the_pom_for_scala_3_replaces_every_scala_library_of_its_module(String name, String module)
+  @CsvSource({"scala_3, core tool", "scala-testkit_3, testkit"})
+  void the_pom_for_scala_3_replaces_every_scala_library_of_its_modules(String name, String modules)
       throws Exception {
     String pom = POMS + "/" + name;
-    assertThat(select(pom, PASSED_ON + "[exclusions/exclusion/artifactId='*']/artifactId"))
-        .containsExactly("pekko-raft-" + module);
+    List<String> jars = Stream.of(modules.split(" ")).map(jar -> "pekko-raft-" + jar).toList();
+    assertThat(select(pom, WITHOUT_PEKKO + "/artifactId")).isEqualTo(jars);
     assertThat(select(pom, PASSED_ON + "[groupId=//exclusion/groupId]/artifactId"))
         .as("the replacements in %s/pom.xml", pom)
-        .containsExactlyInAnyOrderElementsOf(scala3Libraries(module));
+        .containsExactlyInAnyOrderElementsOf(scala3Libraries(jars));
+  }
+
+  @Test
+  void the_journal_for_scala_3_needs_no_further_scala_library() throws Exception {
+    assertThat(select(POMS + "/scala-journal_3", WITHOUT_PEKKO + "/artifactId"))
+        .containsExactly("pekko-raft-journal-plugin");
+    assertThat(scala3Libraries(List.of("pekko-raft-journal-plugin")))
+        .isSubsetOf(select(POMS + "/scala_3", PASSED_ON + "/artifactId"));
   }
 
   @ParameterizedTest
@@ -103,9 +121,6 @@ class PublishedPomsTest {
         "properties/pekko.version",
         "properties/netty.version",
         "properties/slf4j.version",
-        "properties/pekko.http.version",
-        "properties/micrometer.version",
-        "properties/logback.version",
         "properties/rocksdb.version",
         "properties/project.build.outputTimestamp",
         "url",
@@ -119,15 +134,14 @@ class PublishedPomsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "journal, cluster-bootstrap",
-    "scala-journal_2.13, cluster-bootstrap",
-    "scala-journal_3, scala_3"
-  })
-  void a_pom_for_the_journal_adds_rocksdb_to_the_library(String name, String library)
-      throws Exception {
-    assertThat(select(POMS + "/" + name, PASSED_ON + "/artifactId"))
-        .containsExactly("pekko-raft-" + library, "rocksdbjni");
+  @ValueSource(strings = {"2.13", "3"})
+  void the_starters_for_scala_bring_the_commands_and_the_status_page_but_no_library_of_the_server(
+      String scala) throws Exception {
+    assertThat(brought("pekko-raft-scala_" + scala))
+        .contains("pekko-raft-core", "pekko-raft-tool", "pekko-raft-server-app")
+        .noneMatch(name -> name.matches(".*(http|rocksdb|logback|micrometer|testkit).*"));
+    assertThat(select(POMS + "/scala-journal_" + scala, PASSED_ON + "/artifactId"))
+        .containsExactly("pekko-raft-scala_" + scala, "pekko-raft-journal-plugin");
   }
 
   @Test
@@ -139,33 +153,27 @@ class PublishedPomsTest {
         .noneMatch(name -> name.matches(".*(server|picocli|http|logback).*"));
   }
 
-  /**
-   * The released artifact is {@code pekko-raft-cluster-bootstrap}, and a new dependency burdens all
-   * its users. RocksDB, for example, would add 92 MB to their projects and to the server's archive.
-   */
+  /** A further library would burden every application that has the command in its image. */
   @Test
-  void the_released_artifact_depends_on_all_our_modules_and_on_no_new_library() throws Exception {
-    assertThat(brought("pekko-raft-cluster-bootstrap"))
-        .contains("pekko-raft-core", "pekko-raft-journal-plugin", "pekko-raft-server-app")
-        .contains("picocli", "jackson-core")
-        .noneMatch(name -> name.matches(".*(http|rocksdb|logback|micrometer|testkit).*"));
+  void the_tool_adds_only_picocli_and_jackson_core_to_the_core() throws Exception {
+    Set<String> added = brought("pekko-raft-tool");
+    added.removeAll(brought("pekko-raft-core"));
+    assertThat(added).containsExactlyInAnyOrder("pekko-raft-core", "picocli", "jackson-core");
   }
 
-  /**
-   * If several dependency paths lead to a jar, Maven applies the exclusions of the first path. A
-   * project that lists the released artifact before a starter would therefore lose the excluded
-   * libraries, unless the starter depends on them directly.
-   */
-  @ParameterizedTest
-  @CsvSource({"server, server-app", "journal, journal-plugin"})
-  void a_starter_itself_names_the_libraries_that_the_released_artifact_excludes(
-      String starter, String jar) throws Exception {
-    List<String> excluded =
-        select(".", PASSED_ON + "[artifactId='pekko-raft-" + jar + "']//exclusion/artifactId");
-    assertThat(excluded)
-        .isNotEmpty()
-        .map(name -> name.replace("${scala.binary.version}", "2.13"))
-        .isSubsetOf(select(POMS + "/" + starter, PASSED_ON + "/artifactId"));
+  @Test
+  void the_server_brings_the_tool() throws Exception {
+    assertThat(brought("pekko-raft-server-app")).contains("pekko-raft-tool");
+  }
+
+  /** RocksDB would add about 100 MB to the archive. */
+  @Test
+  void the_archive_has_the_journal_without_rocksdb() throws Exception {
+    assertThat(
+            select(
+                ".", PASSED_ON + "[artifactId='pekko-raft-journal-plugin']//exclusion/artifactId"))
+        .containsExactly("rocksdbjni");
+    assertThat(select(".", PASSED_ON + "/artifactId")).doesNotContain("rocksdbjni");
   }
 
   /** If both "x" and "x_3" are resolved, sbt stops with "Conflicting cross-version suffixes". */
@@ -178,20 +186,15 @@ class PublishedPomsTest {
   }
 
   @Test
-  void the_bom_lists_every_artifact_and_lists_each_starter_again_with_the_type_pom()
-      throws Exception {
+  void the_bom_lists_every_published_artifact() throws Exception {
     List<String> starters =
         select(POMS, "/project/modules/module[.!='bom']").stream()
             .map(name -> "pekko-raft-" + name)
             .toList();
     List<String> artifacts = new ArrayList<>(modules().keySet());
     artifacts.addAll(starters);
-    String ours = "//dependency[groupId='io.pekkoraft']";
-
-    assertThat(select(POMS + "/bom", ours + "[not(type)]/artifactId"))
+    assertThat(select(POMS + "/bom", "//dependency[groupId='io.pekkoraft']/artifactId"))
         .containsExactlyInAnyOrderElementsOf(artifacts);
-    assertThat(select(POMS + "/bom", ours + "[type='pom']/artifactId"))
-        .containsExactlyInAnyOrderElementsOf(starters);
   }
 
   /**

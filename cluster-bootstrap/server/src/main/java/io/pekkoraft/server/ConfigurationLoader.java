@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import io.pekkoraft.admin.files.ConfigurationFile;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.AddressSettings.From;
 import io.pekkoraft.cluster.config.NodeConfiguration;

@@ -1,6 +1,8 @@
 package io.pekkoraft.server;
 
 import com.typesafe.config.ConfigException;
+import io.pekkoraft.cli.server.ServerCommand;
+import io.pekkoraft.cli.server.ServerProgram;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.transport.tls.OpenRemoting;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * an unexpected error. After an {@link OperatorException}, the process prints the exception's
  * message to standard error and exits with the exception's exit code.
  */
-public final class Server {
+public final class Server implements ServerProgram {
   private static final String LOGGING = "logback.configurationFile";
   private static final int UNEXPECTED = 1;
 
@@ -32,19 +34,17 @@ public final class Server {
 
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
 
-  private Server() {}
-
   public static void main(String[] arguments) {
-    if (System.getProperty(LOGGING) == null) {
-      System.setProperty(LOGGING, "pekko-raft-node-logback.xml");
-    }
     System.exit(new Server().run(arguments));
   }
 
   /** Returns the exit code, once the node has stopped by itself. */
-  private int run(String[] arguments) {
+  @Override
+  public int run(String[] arguments) {
+    if (System.getProperty(LOGGING) == null) {
+      System.setProperty(LOGGING, "pekko-raft-node-logback.xml");
+    }
     try {
-      RequiredLibraries.check();
       ServerCommand options = ServerCommand.parse(arguments);
       if (options == null) {
         return 0;
@@ -96,7 +96,7 @@ public final class Server {
   }
 
   /**
-   * Creates the logger only now, because {@link #main} must first choose the logging configuration.
+   * Creates the logger only now, because {@link #run} must first choose the logging configuration.
    */
   private static void logVersion() {
     LoggerFactory.getLogger(Server.class)
@@ -108,8 +108,9 @@ public final class Server {
   }
 
   private static @Nullable Path file(ServerCommand options, Map<String, String> environment) {
-    if (options.config != null) {
-      return path(options.config);
+    String given = options.config();
+    if (given != null) {
+      return path(given);
     }
     String file = Environment.value(environment, Environment.FILE);
     return file == null || file.isEmpty() ? null : path(file);

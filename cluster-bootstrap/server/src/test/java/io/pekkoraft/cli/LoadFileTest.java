@@ -3,8 +3,8 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.pekkoraft.cli.demo.ClusterFile;
 import io.pekkoraft.cli.load.LoadCommand;
+import io.pekkoraft.cli.local.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cli.demo.RunClusterCommand;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.server.demo.RunClusterCommand;
 import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.net.InetAddress;

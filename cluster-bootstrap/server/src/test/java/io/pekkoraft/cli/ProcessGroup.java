@@ -2,8 +2,8 @@ package io.pekkoraft.cli;
 
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.NodeStatus;
-import io.pekkoraft.cli.demo.ChildNode;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.server.demo.ChildNode;
 import io.pekkoraft.testing.ProcessSet;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;

@@ -3,12 +3,12 @@ package io.pekkoraft.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.pekkoraft.admin.health.ServerFacts;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.bootstrap.page.StatusPage;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.cluster.member.HostReport;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.server.health.ServerFacts;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.limits.Usage.Resource;
 import io.pekkoraft.server.http.limits.UsageReport;

@@ -2,8 +2,8 @@ package io.pekkoraft.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.admin.files.TokenFile;
 import io.pekkoraft.bootstrap.Main;
-import io.pekkoraft.server.http.security.TokenFile;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;

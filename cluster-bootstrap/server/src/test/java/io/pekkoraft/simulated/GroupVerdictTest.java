@@ -4,13 +4,13 @@ import static io.pekkoraft.simulated.ThreeMembers.GROUP;
 import static io.pekkoraft.simulated.ThreeMembers.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.admin.health.HealthVerdict;
+import io.pekkoraft.admin.health.Surveyor;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.bootstrap.page.StatusPage;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.server.health.HealthVerdict;
-import io.pekkoraft.server.health.Surveyor;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.io.InputStream;

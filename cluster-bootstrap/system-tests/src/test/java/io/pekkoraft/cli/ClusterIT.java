@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cli.admin.NodeClient;
-import io.pekkoraft.cli.demo.ChildNode;
 import io.pekkoraft.cli.load.Loader;
 import io.pekkoraft.cli.load.Verification;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.server.demo.ChildNode;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,21 +2,16 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cli.demo.ChildNode;
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
-import io.pekkoraft.testing.Program;
-import java.io.File;
+import io.pekkoraft.server.demo.ChildNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,25 +54,5 @@ class ErrorAtStartIT {
     assertThat(node.awaitEnd(Duration.ofMinutes(2))).as("%s", output).isEqualTo(UNEXPECTED);
     assertThat(String.join("\n", output))
         .contains("ExceptionInInitializerError", "NumberFormatException");
-  }
-
-  @Test
-  void without_its_optional_libraries_the_node_names_all_of_them_in_one_message() throws Exception {
-    String libraries =
-        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> !entry.matches(".*(pekko-http|micrometer|prometheus|logback).*"))
-            .collect(Collectors.joining(File.pathSeparator));
-    Program.Ended node =
-        Program.java(libraries, "io.pekkoraft.bootstrap.Main", List.of("-XX:TieredStopAtLevel=1"))
-            .run();
-    assertThat(node.exitCode()).as(node.output()).isEqualTo(OperatorException.CONFIGURATION);
-    assertThat(node.output())
-        .startsWith("pekko-raft: ")
-        .hasLineCount(1)
-        .contains(
-            "org.apache.pekko:pekko-http_2.13",
-            "io.micrometer:micrometer-registry-prometheus",
-            "io.pekkoraft:pekko-raft-server")
-        .doesNotContain("jackson");
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.Main;
 import io.pekkoraft.cli.admin.NodeClient;
-import io.pekkoraft.cli.demo.ClusterFile;
-import io.pekkoraft.cli.demo.RunClusterCommand;
 import io.pekkoraft.cli.load.LoadCommand;
+import io.pekkoraft.cli.local.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.server.demo.RunClusterCommand;
 import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,10 +3,10 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cli.admin.NodeClient;
-import io.pekkoraft.cli.demo.ClusterFile;
-import io.pekkoraft.cli.demo.DemoJoiningNode;
-import io.pekkoraft.cli.demo.RunClusterCommand;
+import io.pekkoraft.cli.local.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.server.demo.DemoJoiningNode;
+import io.pekkoraft.server.demo.RunClusterCommand;
 import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Path;

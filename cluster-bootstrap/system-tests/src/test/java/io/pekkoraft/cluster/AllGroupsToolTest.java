@@ -3,12 +3,12 @@ package io.pekkoraft.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.admin.health.Surveyor;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
-import io.pekkoraft.server.health.Surveyor;
 import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;

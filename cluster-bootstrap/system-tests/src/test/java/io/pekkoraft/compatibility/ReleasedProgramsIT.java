@@ -175,6 +175,9 @@ class ReleasedProgramsIT {
   @MethodSource("io.pekkoraft.cluster.Release#supported")
   void the_project_that_depends_on_the_server_starts_it(Release release) throws IOException {
     Path project = project(release, "main");
+    if (release == Release.V0_6_0) {
+      renameTheServer(project.resolve("pom.xml"));
+    }
     assertThat(maven(project, "process-sources")).contains("pekko-raft " + ProductVersion.get());
   }
 
@@ -246,6 +249,12 @@ class ReleasedProgramsIT {
     String managed =
         "<dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_2.13</artifactId><version>1.3.0</version></dependency>";
     Files.writeString(pom, Files.readString(pom).replace(end, managed + end));
+  }
+
+  /** Takes the changelog's upgrade step for a POM that depends on {@code pekko-raft-server}. */
+  private static void renameTheServer(Path pom) throws IOException {
+    Files.writeString(
+        pom, Files.readString(pom).replace(">pekko-raft-server<", ">pekko-raft-server-app<"));
   }
 
   private static List<String> projects(Release release) {

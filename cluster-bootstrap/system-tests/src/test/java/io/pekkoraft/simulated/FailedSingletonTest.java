@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pekkoraft.admin.health.ConditionSurvey;
+import io.pekkoraft.admin.health.HealthVerdict;
+import io.pekkoraft.admin.health.NodesHealth;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.metrics.RaftMetrics;
-import io.pekkoraft.server.health.ConditionSurvey;
-import io.pekkoraft.server.health.HealthVerdict;
-import io.pekkoraft.server.health.NodesHealth;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
 import io.pekkoraft.singleton.RaftSingletonSettings;

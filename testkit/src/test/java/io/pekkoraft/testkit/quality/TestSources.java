@@ -27,6 +27,7 @@ public final class TestSources {
             "cluster-bootstrap/benchmarks",
             "cluster-bootstrap/core",
             "cluster-bootstrap/journal",
+            "cluster-bootstrap/tool",
             "cluster-bootstrap/server")) {
       try (Stream<Path> paths = Files.walk(Path.of("..", module, "src/test/java"))) {
         paths

@@ -2,7 +2,6 @@ package io.pekkoraft.journal.group;
 
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.Library;
-import io.pekkoraft.cluster.config.ProductVersion;
 
 /** Checks the libraries that the replicated journal uses. */
 final class JournalLibraries {
@@ -48,9 +47,8 @@ final class JournalLibraries {
     } catch (ClassNotFoundException | NoClassDefFoundError missing) {
       throw OperatorException.configuration(
           "a member of the replicated journal needs org.rocksdb:rocksdbjni, which is not on the"
-              + " class path. Add the dependency io.pekkoraft:pekko-raft-journal:"
-              + ProductVersion.get()
-              + ", which brings it.");
+              + " class path. Remove its exclusion from the dependency"
+              + " io.pekkoraft:pekko-raft-journal-plugin, which brings it.");
     }
   }
 }

@@ -29,8 +29,8 @@ final class RocksLibrary {
     }
     if (failure.getCause() instanceof ClassNotFoundException) {
       throw new IOException(
-          "The journal needs RocksDB, which is not on the class path. Add the dependency"
-              + " io.pekkoraft:pekko-raft-journal.",
+          "The journal needs RocksDB, which is not on the class path. Remove its exclusion from the"
+              + " dependency io.pekkoraft:pekko-raft-journal-plugin, which brings it.",
           failure);
     }
     throw new IOException(

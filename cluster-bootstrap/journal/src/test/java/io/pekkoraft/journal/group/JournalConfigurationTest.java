@@ -65,7 +65,8 @@ class JournalConfigurationTest {
   void a_member_without_rocksdb_is_told_which_dependency_to_add() {
     assertThatThrownBy(() -> read("", WITHOUT_ROCKSDB))
         .isInstanceOf(OperatorException.class)
-        .hasMessageContainingAll("org.rocksdb:rocksdbjni", "io.pekkoraft:pekko-raft-journal:");
+        .hasMessageContainingAll(
+            "org.rocksdb:rocksdbjni", "io.pekkoraft:pekko-raft-journal-plugin");
   }
 
   @Test

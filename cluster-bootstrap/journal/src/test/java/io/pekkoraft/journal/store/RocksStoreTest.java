@@ -517,7 +517,7 @@ class RocksStoreTest {
 
   @Test
   void opening_without_rocksdb_on_the_class_path_names_the_missing_dependency() throws Exception {
-    assertOpeningFails(List.of(), "Add the dependency io.pekkoraft:pekko-raft-journal");
+    assertOpeningFails(List.of(), "io.pekkoraft:pekko-raft-journal-plugin");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.pekkoraft.bootstrap.page;
 
+import io.pekkoraft.admin.health.HealthSurvey;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
@@ -7,7 +8,6 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.StatusTexts;
-import io.pekkoraft.server.health.HealthSurvey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.pekkoraft.bootstrap.page;
 
+import io.pekkoraft.admin.health.HealthVerdict;
+import io.pekkoraft.admin.health.ServerFacts;
+import io.pekkoraft.admin.health.Surveyor;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.SystemGroup;
@@ -7,9 +10,6 @@ import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.observe.GroupsSummary;
-import io.pekkoraft.server.health.HealthVerdict;
-import io.pekkoraft.server.health.ServerFacts;
-import io.pekkoraft.server.health.Surveyor;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -2,13 +2,13 @@ package io.pekkoraft.bootstrap.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.admin.health.ConditionSurvey;
+import io.pekkoraft.admin.health.NodesHealth;
+import io.pekkoraft.admin.health.ServerFacts;
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.SystemServices;
-import io.pekkoraft.server.health.ConditionSurvey;
-import io.pekkoraft.server.health.NodesHealth;
-import io.pekkoraft.server.health.ServerFacts;
-import io.pekkoraft.server.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

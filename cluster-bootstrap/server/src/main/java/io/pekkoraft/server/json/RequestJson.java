@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import io.pekkoraft.admin.json.Json;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-/** Reads and writes JSON for the server and the command line. */
+/** Reads the JSON that clients send to the server. */
 @InternalApi
 @NullMarked
 package io.pekkoraft.server.json;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.server.http.limits.HeapShares;
@@ -17,7 +18,6 @@ import io.pekkoraft.server.http.limits.Usage.Resource;
 import io.pekkoraft.server.http.request.Bodies;
 import io.pekkoraft.server.http.response.ConnectionDroppedException;
 import io.pekkoraft.server.http.security.HttpProtection;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Layout;

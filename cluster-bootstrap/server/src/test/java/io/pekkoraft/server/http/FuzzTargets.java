@@ -2,10 +2,10 @@ package io.pekkoraft.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.server.http.keys.WriteLines;
 import io.pekkoraft.server.http.structures.ItemJson;
 import io.pekkoraft.server.http.structures.StructureJson;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.server.kv.KeyValueCommand;
 import io.pekkoraft.server.kv.KeyValueCommand.Write;
 import io.pekkoraft.structures.Answer;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.admin.files.ReloadedValue;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cluster.Certificates;
 import io.pekkoraft.server.http.security.HttpProtection;
-import io.pekkoraft.server.http.security.ReloadedValue;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.URI;

@@ -1,5 +1,6 @@
 package io.pekkoraft.server.http;
 
+import io.pekkoraft.admin.files.AdminToken;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.Leadership;
@@ -20,7 +21,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.limits.HeapShares;
 import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.request.ServedNode;
-import io.pekkoraft.server.http.security.AdminToken;
 import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.server.kv.KeyValueStore;
 import io.pekkoraft.server.kv.ServerState;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.cli.store.PutCommand;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +27,11 @@ class KeyValueStoreTest {
     assertThat(apply(new KeyValueCommand.Get("k")).present()).isFalse();
     assertThat(store.view().bytes()).isZero();
     assertThat(store.view().appliedIndex()).isEqualTo(index);
+  }
+
+  @Test
+  void raft_put_has_the_same_limit_for_a_value_as_the_store() {
+    assertThat(PutCommand.MAX_BYTES).isEqualTo(KeyValueCommand.MAX_VALUE_BYTES);
   }
 
   @Test

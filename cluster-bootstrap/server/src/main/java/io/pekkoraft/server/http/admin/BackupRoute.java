@@ -1,10 +1,10 @@
 package io.pekkoraft.server.http.admin;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.http.response.Problem;
-import io.pekkoraft.server.json.Json;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.pekkoraft.server.http.admin;
 
+import io.pekkoraft.admin.health.Health;
+import io.pekkoraft.admin.health.HealthVerdict;
+import io.pekkoraft.admin.health.Surveyor;
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.server.health.Health;
-import io.pekkoraft.server.health.HealthVerdict;
-import io.pekkoraft.server.health.Surveyor;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.ServedNode;
-import io.pekkoraft.server.json.Json;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;

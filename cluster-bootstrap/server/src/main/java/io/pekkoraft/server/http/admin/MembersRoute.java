@@ -1,14 +1,14 @@
 package io.pekkoraft.server.http.admin;
 
+import io.pekkoraft.admin.json.Json;
+import io.pekkoraft.admin.members.Members;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.http.response.Problem;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.server.json.RequestJson;
-import io.pekkoraft.server.members.Members;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

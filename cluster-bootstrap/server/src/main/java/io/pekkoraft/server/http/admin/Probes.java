@@ -1,9 +1,9 @@
 package io.pekkoraft.server.http.admin;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.server.http.response.Problem;
-import io.pekkoraft.server.json.Json;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;

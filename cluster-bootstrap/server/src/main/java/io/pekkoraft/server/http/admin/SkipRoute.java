@@ -1,12 +1,12 @@
 package io.pekkoraft.server.http.admin;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.http.response.Problem;
 import io.pekkoraft.server.http.security.HttpProtection;
-import io.pekkoraft.server.json.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.pekkoraft.server.http.admin;
 
+import io.pekkoraft.admin.json.Json;
+import io.pekkoraft.admin.members.MemberLocations;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.cluster.config.ProductVersion;
@@ -8,8 +10,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.limits.UsageReport;
 import io.pekkoraft.server.http.request.ServedNode;
-import io.pekkoraft.server.json.Json;
-import io.pekkoraft.server.members.MemberLocations;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,12 +4,12 @@ import static io.pekkoraft.server.http.request.Answers.json;
 import static io.pekkoraft.server.http.request.Answers.notStarted;
 import static io.pekkoraft.server.http.request.Answers.now;
 
+import io.pekkoraft.admin.json.Json;
+import io.pekkoraft.admin.members.Why;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.http.response.Problem;
-import io.pekkoraft.server.json.Json;
-import io.pekkoraft.server.members.Why;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentType;

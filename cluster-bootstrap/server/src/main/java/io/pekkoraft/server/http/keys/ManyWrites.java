@@ -1,11 +1,11 @@
 package io.pekkoraft.server.http.keys;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.IdempotencyKey;
 import io.pekkoraft.server.http.response.Problem;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.server.kv.KeyValueCommand;
 import io.pekkoraft.server.kv.KeyValueCommand.Delete;
 import io.pekkoraft.server.kv.KeyValueCommand.Put;

@@ -1,12 +1,12 @@
 package io.pekkoraft.server.http.request;
 
+import io.pekkoraft.admin.members.MemberLocations;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.bootstrap.page.StatusPage;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.server.kv.KeyValueStore;
-import io.pekkoraft.server.members.MemberLocations;
 import io.pekkoraft.structures.Structures;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.pekkoraft.server.http.response;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.pekkoraft.server.json.Json;
+import io.pekkoraft.admin.json.Json;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;

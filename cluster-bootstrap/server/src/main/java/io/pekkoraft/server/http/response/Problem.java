@@ -1,9 +1,9 @@
 package io.pekkoraft.server.http.response;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
-import io.pekkoraft.server.json.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

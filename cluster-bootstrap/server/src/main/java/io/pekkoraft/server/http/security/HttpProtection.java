@@ -2,6 +2,10 @@ package io.pekkoraft.server.http.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.admin.files.AdminToken;
+import io.pekkoraft.admin.files.PemFiles;
+import io.pekkoraft.admin.files.ReloadedValue;
+import io.pekkoraft.admin.files.TokenFile;
 import io.pekkoraft.server.http.response.Problem;
 import java.nio.file.Path;
 import java.security.MessageDigest;

@@ -2,8 +2,8 @@ package io.pekkoraft.server.http.structures;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.server.http.response.AnswerChunks;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Answer.Item;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -1,5 +1,6 @@
 package io.pekkoraft.server.http.structures;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.layout.Limits;
@@ -7,7 +8,6 @@ import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.WaitingRequests;
 import io.pekkoraft.server.http.response.Problem;
 import io.pekkoraft.server.http.structures.StructureCalls.CallResult;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Answer;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.Answer.Status;

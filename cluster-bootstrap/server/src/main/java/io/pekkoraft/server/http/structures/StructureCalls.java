@@ -1,5 +1,6 @@
 package io.pekkoraft.server.http.structures;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
@@ -11,7 +12,6 @@ import io.pekkoraft.server.http.request.CatchUpCheck;
 import io.pekkoraft.server.http.request.WaitingRequests;
 import io.pekkoraft.server.http.request.WriteAdmission;
 import io.pekkoraft.server.http.response.Problem;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Answer;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Layout;

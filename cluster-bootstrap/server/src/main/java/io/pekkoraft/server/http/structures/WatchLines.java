@@ -1,7 +1,7 @@
 package io.pekkoraft.server.http.structures;
 
+import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.server.http.response.AnswerChunks;
-import io.pekkoraft.server.json.Json;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.WatchReader;
 import io.pekkoraft.time.TimeAndChance;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.admin.files.PemFiles;
+import io.pekkoraft.admin.files.TokenFile;
 import io.pekkoraft.cluster.Certificates;
 import io.pekkoraft.server.http.HttpProtectionTest;
 import java.io.IOException;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.pekkoraft.cli.demo;
-
-import org.jspecify.annotations.NullMarked;

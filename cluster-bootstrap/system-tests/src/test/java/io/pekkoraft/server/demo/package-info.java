@@ -1,0 +1,4 @@
+@NullMarked
+package io.pekkoraft.server.demo;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.pekkoraft.cli;
+
+import org.jspecify.annotations.NullMarked;
