@@ -1,5 +1,6 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.persistence.tool.LogAction;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
@@ -81,7 +82,7 @@ final class StoredData {
     for (String node : NODES) {
       Path file = Path.of(node + ".dump");
       try (PrintStream dump = new PrintStream(Files.newOutputStream(file), false, UTF_8)) {
-        LogTool.run(new String[] {"dump", node}, dump, System.err);
+        LogTool.run(LogAction.DUMP, Path.of(node), dump, System.err);
       }
     }
   }

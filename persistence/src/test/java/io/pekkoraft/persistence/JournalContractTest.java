@@ -3,6 +3,7 @@ package io.pekkoraft.persistence;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.persistence.tool.LogAction;
 import io.pekkoraft.persistence.tool.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -194,8 +195,7 @@ class JournalContractTest extends PluginContract {
     stop();
     ByteArrayOutputStream dump = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(dump, true, UTF_8);
-    String[] command = {"dump", directory.resolve("journal").toString()};
-    int code = LogTool.run(command, out, out);
+    int code = LogTool.run(LogAction.DUMP, directory.resolve("journal"), out, out);
     assertThat(code).isZero();
     assertThat(dump.toString(UTF_8)).contains("\"tags\":[\"orders\"]");
   }

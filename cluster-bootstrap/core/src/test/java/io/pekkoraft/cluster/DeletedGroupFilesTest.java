@@ -9,6 +9,7 @@ import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.Ownership;
 import io.pekkoraft.cluster.recovery.Survivor;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.persistence.tool.LogAction;
 import io.pekkoraft.persistence.tool.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -70,7 +71,7 @@ class DeletedGroupFilesTest {
 
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(output, true, UTF_8);
-    assertThat(LogTool.run(new String[] {"verify", data.toString()}, out, out))
+    assertThat(LogTool.run(LogAction.VERIFY, data, out, out))
         .as(() -> output.toString(UTF_8))
         .isZero();
     LocalNode owner;

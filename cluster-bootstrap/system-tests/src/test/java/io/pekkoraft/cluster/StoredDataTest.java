@@ -9,6 +9,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.directory.LostMajorityTest;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.tool.LogAction;
 import io.pekkoraft.persistence.tool.LogTool;
 import io.pekkoraft.server.kv.KeyValueStore;
 import io.pekkoraft.server.kv.ServerState;
@@ -66,10 +67,7 @@ class StoredDataTest {
     release.unpack("nodes.zip", temp);
     for (String id : IDS) {
       ByteArrayOutputStream said = new ByteArrayOutputStream();
-      LogTool.run(
-          new String[] {"dump", temp.resolve(id).toString()},
-          new PrintStream(said, true, UTF_8),
-          System.err);
+      LogTool.run(LogAction.DUMP, temp.resolve(id), new PrintStream(said, true, UTF_8), System.err);
       List<Map<String, Object>> now = lines(said.toString(UTF_8));
       List<Map<String, Object>> before = lines(Files.readString(temp.resolve(id + ".dump")));
       assertThat(before).hasSizeGreaterThan(50);

@@ -12,14 +12,12 @@ import io.pekkoraft.cli.MigrateJournal;
 import io.pekkoraft.cli.RaftCommand;
 import io.pekkoraft.cli.Tools;
 import io.pekkoraft.cluster.Release;
-import io.pekkoraft.persistence.tool.LogTool;
 import io.pekkoraft.testing.Checkout;
 import io.pekkoraft.testing.Page;
 import io.pekkoraft.testing.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -235,11 +233,10 @@ class OfferedSettingsTest {
     List<String> lines = new ArrayList<>(read(release).getStringList("log-tool"));
     shown.forEach(line -> lines.add(line.replace("data/a", "DIR")));
     for (String line : lines) {
-      ByteArrayOutputStream said = new ByteArrayOutputStream();
-      PrintStream stream = new PrintStream(said, true, UTF_8);
-      LogTool.run(line.replace("DIR", temporary.toString()).split(" "), stream, stream);
-      assertThat(said.toString(UTF_8)).as(line).contains(temporary.toString());
-      assertThat(said.toString(UTF_8)).as(line).doesNotContain("usage", "expected", "unknown");
+      assertThat(raft("log " + line.replace("DIR", temporary.toString())))
+          .as(line)
+          .contains(temporary.toString())
+          .doesNotContain("usage", "expected", "unknown", "--help");
     }
   }
 

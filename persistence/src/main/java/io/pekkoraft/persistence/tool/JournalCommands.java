@@ -34,17 +34,17 @@ final class JournalCommands {
   /**
    * @throws WalException if the log has a newer format, or the directory is not a log
    */
-  int run(String command) throws IOException {
+  int run(LogAction command) throws IOException {
     try {
       return switch (command) {
-        case "dump" -> dump();
-        case "stats" -> stats();
-        case "repair" -> repair();
-        default -> verify();
+        case DUMP -> dump();
+        case STATS -> stats();
+        case REPAIR -> repair();
+        case VERIFY -> verify();
       };
     } catch (WalDamagedException damage) {
       out.flush();
-      return report(damage, command.equals("dump"));
+      return report(damage, command == LogAction.DUMP);
     }
   }
 

@@ -26,10 +26,10 @@ final class SnapshotCommands {
     return !SnapshotInspection.inspect(storage).isEmpty();
   }
 
-  int run(String command) throws IOException {
+  int run(LogAction command) throws IOException {
     List<Snapshot> snapshots = SnapshotInspection.inspect(storage);
     List<Snapshot> damaged = snapshots.stream().filter(one -> one.defect() != null).toList();
-    if (command.equals("dump") || command.equals("stats")) {
+    if (command.printsLines()) {
       snapshots.forEach(snapshot -> out.println(line(snapshot)));
     } else {
       out.printf(

@@ -43,9 +43,9 @@ final class SnapshotFileCommands {
         || storage.list().stream().anyMatch(List.of(ResultFile.FILE, StoredVerdict.FILE)::contains);
   }
 
-  int run(String command) throws IOException {
+  int run(LogAction command) throws IOException {
     List<File> files = SnapshotFileInspection.inspect(storage);
-    boolean asLines = command.equals("dump") || command.equals("stats");
+    boolean asLines = command.printsLines();
     if (!asLines) {
       out.printf(
           "snapshot files [%s]: %d, %d of them damaged%n",

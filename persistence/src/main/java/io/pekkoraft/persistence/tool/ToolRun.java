@@ -18,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +38,11 @@ final class ToolRun {
   private static final String STARTED = "STARTED";
   private static final String SNAPSHOTS = "snapshots";
 
-  private final String command;
+  private final LogAction command;
   private final PrintStream out;
   private final PrintStream err;
 
-  ToolRun(String command, PrintStream out, PrintStream err) {
+  ToolRun(LogAction command, PrintStream out, PrintStream err) {
     this.command = command;
     this.out = out;
     this.err = err;
@@ -94,7 +95,7 @@ final class ToolRun {
         worst = Math.max(worst, runOn(part, true));
       }
     }
-    if (!command.equals("repair")) {
+    if (command != LogAction.REPAIR) {
       worst = Math.max(worst, onMembers(directory, worst));
     }
     Path journal = directory.resolve(StoreDirectories.JOURNAL);
@@ -348,12 +349,12 @@ final class ToolRun {
    * Prints a note. The note goes to standard error if the command writes JSON to standard output.
    */
   private int note(String text) {
-    (command.equals("dump") || command.equals("stats") ? err : out).println(text);
+    (command.printsLines() ? err : out).println(text);
     return LogTool.OK;
   }
 
   private DirectoryStorage open(Path directory) throws IOException {
-    return command.equals("repair")
+    return command == LogAction.REPAIR
         ? DirectoryStorage.openExistingForRepair(directory)
         : DirectoryStorage.openExisting(directory);
   }
@@ -398,8 +399,8 @@ final class ToolRun {
   }
 
   private String commandLineFor(@Nullable Path directory) {
-    String options = command.equals("repair") ? " --torn-tail " : " ";
-    return "log-tool " + command + options + directory;
+    String options = command == LogAction.REPAIR ? " --torn-tail " : " ";
+    return "log-tool " + command.name().toLowerCase(Locale.ROOT) + options + directory;
   }
 
   private int problem(int code, String text) {

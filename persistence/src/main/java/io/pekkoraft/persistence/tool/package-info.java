@@ -1,6 +1,6 @@
 /**
- * A command line tool that inspects the logs and snapshots of a stopped node: {@link
- * io.pekkoraft.persistence.tool.LogTool}, described in {@code docs/storage.md}.
+ * Inspects the logs and snapshots of a stopped node: {@link io.pekkoraft.persistence.tool.LogTool},
+ * described in {@code docs/storage.md}.
  */
 @InternalApi
 @NullMarked

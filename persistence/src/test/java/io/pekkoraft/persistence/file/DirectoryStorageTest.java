@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.persistence.tool.LogAction;
 import io.pekkoraft.persistence.tool.LogTool;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.Program.Ended;
@@ -50,6 +51,12 @@ class DirectoryStorageTest {
     List<String> arguments = new ArrayList<>(List.of(directory().toString()));
     arguments.addAll(List.of(options));
     return runInOtherProcess(OtherProcess.class, arguments).output();
+  }
+
+  static final class Verifying {
+    public static void main(String[] arguments) {
+      System.exit(LogTool.run(LogAction.VERIFY, Path.of(arguments[0]), System.out, System.err));
+    }
   }
 
   private static Ended runInOtherProcess(Class<?> program, List<String> arguments) {
@@ -155,13 +162,13 @@ class DirectoryStorageTest {
   @Test
   void another_process_cannot_inspect_a_directory_in_use()
       throws IOException, InterruptedException {
-    List<String> verify = List.of("verify", directory().toString());
+    List<String> verify = List.of(directory().toString());
     Storage first = DirectoryStorage.open(directory());
-    Ended inUse = runInOtherProcess(LogTool.class, verify);
+    Ended inUse = runInOtherProcess(Verifying.class, verify);
     assertThat(inUse.exitCode()).as(inUse.output()).isEqualTo(4);
     assertThat(inUse.output()).contains("is in use by a process", "look at a copy");
     first.close();
-    Ended later = runInOtherProcess(LogTool.class, verify);
+    Ended later = runInOtherProcess(Verifying.class, verify);
     assertThat(later.output()).contains("holds no files");
   }
 

@@ -1,5 +1,8 @@
 package io.pekkoraft.persistence.tool;
 
+import static io.pekkoraft.persistence.tool.LogAction.DUMP;
+import static io.pekkoraft.persistence.tool.LogAction.STATS;
+import static io.pekkoraft.persistence.tool.LogAction.VERIFY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,12 +71,13 @@ class LogToolSnapshotFilesTest {
     }
   }
 
-  private static Result run(String command, Path directory) {
+  private static Result run(LogAction action, Path directory) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int code =
         LogTool.run(
-            new String[] {command, directory.toString()},
+            action,
+            directory,
             new PrintStream(out, true, UTF_8),
             new PrintStream(err, true, UTF_8));
     return new Result(code, out.toString(UTF_8), err.toString(UTF_8));
@@ -97,14 +101,14 @@ class LogToolSnapshotFilesTest {
 
   @Test
   void the_snapshot_files_of_an_intact_member_are_inspected() {
-    Result verified = run("verify", data);
+    Result verified = run(VERIFY, data);
     assertThat(verified.err()).isEmpty();
     assertThat(verified.code()).isZero();
     assertThat(verified.out())
         .contains("snapshot files [" + snapshots + "]: 2, 0 of them damaged")
         .contains("[snapshot-0000000000000000003-")
         .contains("is not needed by any log");
-    for (String command : List.of("dump", "stats")) {
+    for (LogAction command : List.of(DUMP, STATS)) {
       Result shown = run(command, data);
       assertThat(shown.code()).isZero();
       assertThat(shown.out().lines()).allMatch(line -> line.startsWith("{") && line.endsWith("}"));
@@ -117,44 +121,44 @@ class LogToolSnapshotFilesTest {
   void the_report_of_a_flipped_bit_names_the_chunk_and_the_member_that_cannot_start()
       throws IOException {
     flip(snapshots.resolve(newest), 300_000);
-    for (String command : List.of("verify", "dump", "stats")) {
+    for (LogAction command : List.of(VERIFY, DUMP, STATS)) {
       assertRefused(
           run(command, data),
           snapshots.resolve(newest) + "], offset 262144: its bytes 262144 to 524288",
           SampleMember.persistenceId("a"));
     }
-    assertThat(run("dump", data).out()).contains("\"offset\":262144,\"damage\":\"its bytes");
+    assertThat(run(DUMP, data).out()).contains("\"offset\":262144,\"damage\":\"its bytes");
   }
 
   @Test
   void a_corrupt_checksum_and_a_truncated_file_are_reported() throws IOException {
     flip(snapshots.resolve(newest), -30);
-    assertRefused(run("verify", data), newest, "the checksum trailer is corrupt");
+    assertRefused(run(VERIFY, data), newest, "the checksum trailer is corrupt");
     cut(snapshots.resolve(newest), 400_000);
-    assertRefused(run("verify", data), newest, "offset 0: it has no checksum trailer");
+    assertRefused(run(VERIFY, data), newest, "offset 0: it has no checksum trailer");
   }
 
   @Test
   void a_missing_file_is_reported_with_the_log_that_needs_it() throws IOException {
     Files.move(snapshots.resolve(newest), snapshots.resolve(newest + ".damaged"));
     assertRefused(
-        run("verify", data),
+        run(VERIFY, data),
         snapshots.resolve(newest) + "] is missing (an earlier start has found it damaged",
         "[" + SampleMember.persistenceId("a") + "] depends on it (index 7)");
     Files.delete(snapshots.resolve(newest + ".damaged"));
-    assertRefused(run("verify", data), snapshots.resolve(newest) + "] is missing. The log");
+    assertRefused(run(VERIFY, data), snapshots.resolve(newest) + "] is missing. The log");
     try (Stream<Path> files = Files.list(snapshots)) {
       for (Path file : files.toList()) {
         Files.delete(file);
       }
     }
-    assertRefused(run("verify", data), snapshots.resolve(newest) + "] is missing. The log");
+    assertRefused(run(VERIFY, data), snapshots.resolve(newest) + "] is missing. The log");
     Files.delete(snapshots);
-    assertRefused(run("verify", data), snapshots.resolve(newest) + "] is missing. The log");
+    assertRefused(run(VERIFY, data), snapshots.resolve(newest) + "] is missing. The log");
     Files.delete(data.resolve("group-orders/STARTED"));
     Files.deleteIfExists(data.resolve("group-orders/lock"));
     Files.delete(data.resolve("group-orders"));
-    assertRefused(run("verify", data), snapshots.resolve(newest) + "] is missing. The log");
+    assertRefused(run(VERIFY, data), snapshots.resolve(newest) + "] is missing. The log");
   }
 
   @Test
@@ -164,7 +168,7 @@ class LogToolSnapshotFilesTest {
       older = files.filter(f -> f.toString().contains("0003-")).findFirst().orElseThrow();
     }
     Files.copy(older, snapshots.resolve(newest), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-    assertRefused(run("verify", data), newest, "its name does not match its content");
+    assertRefused(run(VERIFY, data), newest, "its name does not match its content");
   }
 
   @Test
@@ -181,7 +185,7 @@ class LogToolSnapshotFilesTest {
                   List.of(new NeededSnapshot("id", "orders", other)),
                   new PrintStream(new ByteArrayOutputStream(), true, UTF_8),
                   new PrintStream(err, true, UTF_8))
-              .run("verify");
+              .run(VERIFY);
       assertThat(code).isEqualTo(LogTool.DAMAGED);
     }
     assertThat(err.toString(UTF_8)).contains(newest, "its descriptor says 600000 and ab");
@@ -192,7 +196,7 @@ class LogToolSnapshotFilesTest {
     try (Stream<Path> files = Files.list(snapshots)) {
       flip(files.filter(f -> f.toString().contains("0003-")).findFirst().orElseThrow(), 0);
     }
-    Result result = run("verify", data);
+    Result result = run(VERIFY, data);
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
         .contains("offset 0: its bytes 0 to 262144", "the node starts without it")
@@ -203,12 +207,12 @@ class LogToolSnapshotFilesTest {
   void leftover_and_foreign_files_are_listed_but_not_reported_as_damage() throws IOException {
     Files.write(snapshots.resolve("temporary-own-9"), new byte[5]);
     Files.write(snapshots.resolve("letter.txt"), new byte[5]);
-    Result result = run("verify", data);
+    Result result = run(VERIFY, data);
     assertThat(result.code()).isZero();
     assertThat(result.out())
         .contains("[temporary-own-9] is a left-over of an unfinished snapshot")
         .contains("[letter.txt] is not a pekko-raft file");
-    assertThat(run("dump", data).out())
+    assertThat(run(DUMP, data).out())
         .contains("{\"file\":\"temporary-own-9\",\"size\":5,\"leftOver\":true}")
         .contains("{\"file\":\"letter.txt\",\"size\":5,\"foreign\":true}");
   }
@@ -218,7 +222,7 @@ class LogToolSnapshotFilesTest {
   void a_group_without_a_snapshot_may_have_its_other_files(String name) throws IOException {
     Path young = Files.createDirectories(directory.resolve("snapshots"));
     Files.write(young.resolve(name), new byte[0]);
-    assertThat(run("verify", young).code()).isZero();
+    assertThat(run(VERIFY, young).code()).isZero();
   }
 
   @Test
@@ -231,16 +235,16 @@ class LogToolSnapshotFilesTest {
     crc.update(bytes, trailer, bytes.length - 4 - trailer);
     ByteBuffer.wrap(bytes).putInt(bytes.length - 4, (int) crc.getValue());
     Files.write(file, bytes);
-    Result result = run("verify", data);
+    Result result = run(VERIFY, data);
     assertThat(result.code()).isEqualTo(LogTool.NEWER_FORMAT);
     assertThat(result.err()).contains(newest, "format version 3", "use the version that wrote it");
   }
 
   @Test
   void a_snapshot_directory_can_be_inspected_on_its_own() throws IOException {
-    assertThat(run("verify", snapshots).code()).isZero();
+    assertThat(run(VERIFY, snapshots).code()).isZero();
     flip(snapshots.resolve(newest), 0);
-    Result result = run("verify", snapshots);
+    Result result = run(VERIFY, snapshots);
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err()).contains(newest, "verify the whole data directory");
   }
@@ -254,7 +258,7 @@ class LogToolSnapshotFilesTest {
       }
     }
     for (int i = 0; i < 2; i++) {
-      Result result = run("verify", data);
+      Result result = run(VERIFY, data);
       assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
       assertThat(result.err())
           .contains("will refuse to start the member [" + SampleMember.persistenceId("a"))
@@ -277,7 +281,7 @@ class LogToolSnapshotFilesTest {
       }
     }
     SampleLogs.writeTo(data.resolve("journal"));
-    Result result = run("verify", data);
+    Result result = run(VERIFY, data);
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
         .contains("journal] holds no log of a group in which this node takes part (group-orders/ST")
@@ -293,7 +297,7 @@ class LogToolSnapshotFilesTest {
     Path descriptors = data.resolve("snapshot-descriptors");
     Files.move(descriptors, directory.resolve("aside too"));
     for (int i = 0; i < 2; i++) {
-      Result lost = run("verify", data);
+      Result lost = run(VERIFY, data);
       assertThat(lost.code()).isEqualTo(LogTool.DAMAGED);
       assertThat(lost.err())
           .contains("holds no log of a group in which this node takes part (group-orders/snapshots")
@@ -308,7 +312,7 @@ class LogToolSnapshotFilesTest {
     Files.move(data.resolve(part), directory.resolve("aside"));
     copy(samples.resolve("b").resolve(part), data.resolve(part));
     String owner = part.equals("journal") ? "b" : "a";
-    Result result = run("verify", data);
+    Result result = run(VERIFY, data);
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
         .contains("will refuse to start the member [" + SampleMember.persistenceId(owner))
@@ -320,7 +324,7 @@ class LogToolSnapshotFilesTest {
     Path witness = directory.resolve("witness");
     SampleMember.writeWitness(witness, "a");
 
-    Result verified = run("verify", witness);
+    Result verified = run(VERIFY, witness);
 
     assertThat(verified.err()).isEmpty();
     assertThat(verified.code()).isZero();

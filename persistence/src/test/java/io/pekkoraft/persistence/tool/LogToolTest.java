@@ -1,5 +1,9 @@
 package io.pekkoraft.persistence.tool;
 
+import static io.pekkoraft.persistence.tool.LogAction.DUMP;
+import static io.pekkoraft.persistence.tool.LogAction.REPAIR;
+import static io.pekkoraft.persistence.tool.LogAction.STATS;
+import static io.pekkoraft.persistence.tool.LogAction.VERIFY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,11 +34,15 @@ class LogToolTest {
 
   private record Result(int code, String out, String err) {}
 
-  private static Result run(String... args) {
+  private static Result run(LogAction action, String path) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int code =
-        LogTool.run(args, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
+        LogTool.run(
+            action,
+            Path.of(path),
+            new PrintStream(out, true, UTF_8),
+            new PrintStream(err, true, UTF_8));
     return new Result(code, out.toString(UTF_8), err.toString(UTF_8));
   }
 
@@ -54,21 +62,10 @@ class LogToolTest {
     return hashes;
   }
 
-  /**
-   * If the exception were not caught, the JVM would exit with code 1. Scripts would misread that,
-   * because the tool uses code 1 to report a torn write.
-   */
-  @Test
-  void an_invalid_path_is_a_usage_error() {
-    Result result = run("verify", "da\0ta");
-    assertThat(result.code()).isEqualTo(LogTool.USAGE);
-    assertThat(result.err()).contains("is not a valid path", "LC_ALL");
-  }
-
   @Test
   void an_intact_log_is_verified() throws IOException {
     writeFiles(SampleLogs.intact());
-    Result result = run("verify", directory.toString());
+    Result result = run(VERIFY, directory.toString());
     assertThat(result.code()).isZero();
     assertThat(result.out()).contains("1 segments, 2 persistence ids, 2 live events, no damage");
   }
@@ -76,7 +73,7 @@ class LogToolTest {
   @Test
   void damage_is_reported_with_file_offset_cause_and_advice() throws IOException {
     writeFiles(SampleLogs.damaged());
-    Result result = run("verify", directory.toString());
+    Result result = run(VERIFY, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
         .contains(
@@ -90,11 +87,11 @@ class LogToolTest {
   @Test
   void losses_from_an_earlier_salvage_are_still_reported_as_damage() throws IOException {
     writeFiles(SampleLogs.salvaged());
-    Result result = run("verify", directory.toString());
+    Result result = run(VERIFY, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.out())
         .contains("earlier damage may have destroyed events of [", "NEEDS_REPAIR");
-    Result dump = run("dump", directory.toString());
+    Result dump = run(DUMP, directory.toString());
     assertThat(dump.out()).contains("\"type\":\"lost\",\"persistenceId\":", "\"from\":");
   }
 
@@ -102,14 +99,14 @@ class LogToolTest {
   void a_torn_tail_is_distinguished_from_damage_and_can_be_repaired() throws IOException {
     writeFiles(SampleLogs.torn());
     Map<String, Integer> before = hashes();
-    Result verified = run("verify", directory.toString());
+    Result verified = run(VERIFY, directory.toString());
     assertThat(verified.code()).isEqualTo(LogTool.TORN);
     assertThat(verified.out()).contains("never acknowledged", "repair --torn-tail");
     assertThat(hashes()).isEqualTo(before);
 
-    assertThat(run("repair", "--torn-tail", directory.toString()).code()).isZero();
-    assertThat(run("verify", directory.toString()).code()).isZero();
-    Result again = run("repair", "--torn-tail", directory.toString());
+    assertThat(run(REPAIR, directory.toString()).code()).isZero();
+    assertThat(run(VERIFY, directory.toString()).code()).isZero();
+    Result again = run(REPAIR, directory.toString());
     assertThat(again.code()).isZero();
     assertThat(again.out()).contains("nothing to repair");
   }
@@ -118,15 +115,14 @@ class LogToolTest {
   void the_repair_of_a_torn_tail_leaves_a_damaged_log_unchanged() throws IOException {
     writeFiles(SampleLogs.damaged());
     Map<String, Integer> before = hashes();
-    assertThat(run("repair", "--torn-tail", directory.toString()).code())
-        .isEqualTo(LogTool.DAMAGED);
+    assertThat(run(REPAIR, directory.toString()).code()).isEqualTo(LogTool.DAMAGED);
     assertThat(hashes()).isEqualTo(before);
   }
 
   @Test
   void a_dump_prints_one_json_object_per_line() throws IOException {
     writeFiles(SampleLogs.intact());
-    Result result = run("dump", directory.toString());
+    Result result = run(DUMP, directory.toString());
     assertThat(result.code()).isZero();
     assertThat(result.out().lines()).allMatch(line -> line.startsWith("{") && line.endsWith("}"));
     assertThat(result.out())
@@ -138,7 +134,7 @@ class LogToolTest {
   @Test
   void a_dump_shows_the_records_before_the_damage() throws IOException {
     writeFiles(SampleLogs.damaged());
-    Result result = run("dump", directory.toString());
+    Result result = run(DUMP, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.out()).contains("\"kind\":\"opening\"", "{\"damage\":");
   }
@@ -146,7 +142,7 @@ class LogToolTest {
   @Test
   void stats_are_reported_per_segment_and_per_id() throws IOException {
     writeFiles(SampleLogs.intact());
-    Result result = run("stats", directory.toString());
+    Result result = run(STATS, directory.toString());
     assertThat(result.code()).isZero();
     assertThat(result.out())
         .contains("\"segment\":\"" + SampleLogs.SEGMENT + "\"")
@@ -157,7 +153,7 @@ class LogToolTest {
   void a_directory_in_use_is_refused() throws IOException {
     writeFiles(SampleLogs.intact());
     try (DirectoryStorage open = DirectoryStorage.open(directory)) {
-      Result result = run("verify", open.describe());
+      Result result = run(VERIFY, open.describe());
       assertThat(result.code()).isEqualTo(LogTool.IN_USE);
       assertThat(result.err()).contains("in use", "copy");
     }
@@ -166,7 +162,7 @@ class LogToolTest {
   @Test
   void a_newer_format_is_reported_with_its_version() throws IOException {
     writeFiles(SampleLogs.newer());
-    Result result = run("verify", directory.toString());
+    Result result = run(VERIFY, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.NEWER_FORMAT);
     assertThat(result.err()).contains("version 3");
   }
@@ -176,7 +172,7 @@ class LogToolTest {
     Map<String, byte[]> files = SampleLogs.intact();
     files.remove("store");
     writeFiles(files);
-    Result result = run("verify", directory.toString());
+    Result result = run(VERIFY, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
         .contains("/store], offset 0: the store file is missing", "put back from a copy")
@@ -190,12 +186,12 @@ class LogToolTest {
     byte[] whole = Objects.requireNonNull(files.get(SampleLogs.SEGMENT));
     files.put(SampleLogs.SEGMENT, Arrays.copyOf(whole, whole.length / 2));
     writeFiles(files);
-    Result shortened = run("verify", directory.toString());
+    Result shortened = run(VERIFY, directory.toString());
     assertThat(shortened.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(shortened.err())
         .contains(SampleLogs.SEGMENT, whole.length / 2 + " bytes instead of " + whole.length);
     Files.delete(directory.resolve(SampleLogs.SEGMENT));
-    Result missing = run("verify", directory.toString());
+    Result missing = run(VERIFY, directory.toString());
     assertThat(missing.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(missing.err())
         .contains(SampleLogs.SEGMENT, "all segments are missing", "Such a log is not opened");
@@ -204,14 +200,14 @@ class LogToolTest {
   @Test
   void a_directory_with_unrelated_files_is_refused() throws IOException {
     writeFiles(Map.of("letter.txt", new byte[] {1}));
-    Result result = run("dump", directory.toString());
+    Result result = run(DUMP, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.USAGE);
     assertThat(result.err()).contains("letter.txt", "journal");
   }
 
   @Test
   void an_empty_directory_is_refused() {
-    Result result = run("verify", directory.toString());
+    Result result = run(VERIFY, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.USAGE);
     assertThat(result.err()).contains("holds no files", "data directory");
   }
@@ -221,7 +217,7 @@ class LogToolTest {
     for (String node : List.of("b", "a")) {
       Files.createDirectories(directory.resolve(node).resolve("journal"));
     }
-    Result result = run("verify", directory.toString());
+    Result result = run(VERIFY, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.USAGE);
     assertThat(result.err())
         .contains("Data directories below it: " + directory.resolve("a") + ", ")
@@ -229,17 +225,12 @@ class LogToolTest {
   }
 
   @Test
-  void an_unknown_command_is_reported() {
-    assertThat(run("frob", directory.toString()).err()).contains("unknown command 'frob'");
-  }
-
-  @Test
   void a_missing_path_or_plain_file_is_a_usage_error() throws IOException {
-    Result nothing = run("verify", directory.resolve("nothing").toString());
+    Result nothing = run(VERIFY, directory.resolve("nothing").toString());
     assertThat(nothing.code()).isEqualTo(LogTool.USAGE);
     assertThat(nothing.err()).contains("nothing] does not exist");
     writeFiles(SampleLogs.intact());
-    Result file = run("verify", directory.resolve(SampleLogs.SEGMENT).toString());
+    Result file = run(VERIFY, directory.resolve(SampleLogs.SEGMENT).toString());
     assertThat(file.code()).isEqualTo(LogTool.USAGE);
     assertThat(file.err()).contains("is a file", "log-tool verify " + directory);
   }
@@ -252,9 +243,9 @@ class LogToolTest {
     Files.move(segment, elsewhere);
     try {
       Files.createSymbolicLink(segment, elsewhere);
-      for (String command : List.of("verify", "dump", "stats")) {
+      for (LogAction command : List.of(VERIFY, DUMP, STATS)) {
         Result result = run(command, directory.toString());
-        assertThat(result.code()).as(command).isEqualTo(LogTool.IO_ERROR);
+        assertThat(result.code()).as(command.name()).isEqualTo(LogTool.IO_ERROR);
         assertThat(result.err())
             .contains(
                 segment + "] is a symbolic link to [" + elsewhere,
@@ -274,19 +265,19 @@ class LogToolTest {
     Path real = directory.resolve("real");
     Files.move(linked, real);
     Files.createSymbolicLink(linked, real);
-    Result result = run("verify", data.toString());
+    Result result = run(VERIFY, data.toString());
     assertThat(result.code()).isEqualTo(LogTool.IO_ERROR);
     assertThat(result.err())
         .contains(
             linked + "] is a symbolic link to [" + real, "A node cannot start with this link");
-    assertThat(run("verify", real.toString()).code()).isNotEqualTo(LogTool.IO_ERROR);
+    assertThat(run(VERIFY, real.toString()).code()).isNotEqualTo(LogTool.IO_ERROR);
   }
 
   @Test
   void a_plain_file_in_place_of_the_journal_directory_is_an_error() throws IOException {
     Path data = Files.createDirectories(directory.resolve("data"));
     Files.writeString(data.resolve("journal"), "letter");
-    Result result = run("verify", data.toString());
+    Result result = run(VERIFY, data.toString());
     assertThat(result.code()).isEqualTo(LogTool.IO_ERROR);
     assertThat(result.err()).contains("journal] is not a directory");
   }
@@ -301,16 +292,16 @@ class LogToolTest {
   void a_missing_or_corrupt_identity_file_is_reported() throws IOException {
     Path data = dataDirectory();
     Path identity = data.resolve("IDENTITY");
-    Result without = run("verify", data.toString());
+    Result without = run(VERIFY, data.toString());
     assertThat(without.out()).contains(identity + "] is not there", "come back as new ones");
     identify(data);
-    Result whole = run("verify", data.toString());
+    Result whole = run(VERIFY, data.toString());
     assertThat(whole.code()).isZero();
     assertThat(whole.out()).doesNotContain("IDENTITY");
     byte[] bytes = Files.readAllBytes(identity);
     bytes[3] ^= 1;
     Files.write(identity, bytes);
-    Result damaged = run("verify", data.toString());
+    Result damaged = run(VERIFY, data.toString());
     assertThat(damaged.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(damaged.err()).contains(identity + "] is damaged: its checksum does not match");
   }
@@ -320,7 +311,7 @@ class LogToolTest {
     Path data = dataDirectory();
     identify(data);
     Path file = Files.writeString(data.resolve("INCARNATIONS"), "pekko-raft incarn");
-    Result damaged = run("verify", data.toString());
+    Result damaged = run(VERIFY, data.toString());
     assertThat(damaged.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(damaged.err()).contains(file + "] is damaged");
   }
@@ -329,16 +320,16 @@ class LogToolTest {
   void a_missing_journal_is_reported_as_damage_once_a_group_has_been_started() throws IOException {
     Path data = Files.createDirectories(directory.resolve("data"));
     identify(data);
-    Result fresh = run("verify", data.toString());
+    Result fresh = run(VERIFY, data.toString());
     assertThat(fresh.code()).isZero();
     assertThat(fresh.out()).contains("no group was started here");
-    assertThat(run("dump", data.toString()).out()).isEmpty();
+    assertThat(run(DUMP, data.toString()).out()).isEmpty();
     Files.createDirectories(data.resolve("group-kv"));
-    assertThat(run("verify", data.toString()).out())
+    assertThat(run(VERIFY, data.toString()).out())
         .contains("there is a directory for [kv]", "before you start the node");
     Files.createFile(data.resolve("group-kv/STARTED"));
     for (int i = 0; i < 2; i++) {
-      Result lost = run("verify", data.toString());
+      Result lost = run(VERIFY, data.toString());
       assertThat(lost.code()).isEqualTo(LogTool.DAMAGED);
       assertThat(lost.err())
           .contains("journal] holds no log of a group", "group-kv/STARTED", "NEEDS_READMISSION");
@@ -349,7 +340,7 @@ class LogToolTest {
   @Test
   void stats_and_dump_also_report_torn_tails_and_lost_events() throws IOException {
     writeFiles(SampleLogs.torn());
-    for (String command : List.of("stats", "dump")) {
+    for (LogAction command : List.of(STATS, DUMP)) {
       Result torn = run(command, directory.toString());
       assertThat(torn.code()).isEqualTo(LogTool.TORN);
       assertThat(torn.out().lines()).allMatch(line -> line.startsWith("{"));
@@ -357,7 +348,7 @@ class LogToolTest {
     }
     Files.delete(directory.resolve(SampleLogs.SEGMENT));
     writeFiles(SampleLogs.salvaged());
-    for (String command : List.of("stats", "dump")) {
+    for (LogAction command : List.of(STATS, DUMP)) {
       Result lost = run(command, directory.toString());
       assertThat(lost.code()).isEqualTo(LogTool.DAMAGED);
       assertThat(lost.err()).contains("earlier damage may have destroyed events");
@@ -370,7 +361,7 @@ class LogToolTest {
     byte[] whole = Objects.requireNonNull(files.get(SampleLogs.SEGMENT));
     files.put(SampleLogs.SEGMENT, Arrays.copyOf(whole, 2560));
     writeFiles(files);
-    Result result = run("dump", directory.toString());
+    Result result = run(DUMP, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.out()).contains("\"persistenceId\":\"a\",\"sequenceNr\":1");
     assertThat(result.err())
@@ -387,7 +378,7 @@ class LogToolTest {
     Map<String, byte[]> files = SampleLogs.intact();
     Objects.requireNonNull(files.get(SampleLogs.SEGMENT))[511] = 1;
     writeFiles(files);
-    Result result = run("verify", directory.toString());
+    Result result = run(VERIFY, directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err()).contains("offset 0: the segment header", "No events are lost");
   }
@@ -402,20 +393,12 @@ class LogToolTest {
     return data;
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"", "verify", "verify /tmp /tmp", "wipe /tmp", "repair /tmp"})
-  void an_invalid_command_line_prints_the_usage(String line) {
-    Result result = run(line.isEmpty() ? new String[0] : line.split(" "));
-    assertThat(result.code()).isEqualTo(LogTool.USAGE);
-    assertThat(result.err()).contains("usage:");
-  }
-
   @Test
   void all_parts_of_a_data_directory_are_inspected() throws IOException {
     Path data = dataDirectory();
     String name = "0".repeat(32) + "-" + "0".repeat(16) + "-" + "0".repeat(16) + ".snapshot";
     Files.write(data.resolve("snapshot-descriptors").resolve(name), new byte[50]);
-    Result result = run("verify", data.toString());
+    Result result = run(VERIFY, data.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.out()).contains("no damage", "1 of them damaged");
     assertThat(result.err()).contains(name, "header is not valid", "an older snapshot");
@@ -425,7 +408,7 @@ class LogToolTest {
   void inspecting_a_directory_changes_nothing() throws IOException {
     writeFiles(SampleLogs.intact());
     Map<String, Integer> before = hashes();
-    for (String command : List.of("verify", "dump", "stats")) {
+    for (LogAction command : List.of(VERIFY, DUMP, STATS)) {
       assertThat(run(command, directory.toString()).code()).isZero();
     }
     assertThat(hashes()).isEqualTo(before);

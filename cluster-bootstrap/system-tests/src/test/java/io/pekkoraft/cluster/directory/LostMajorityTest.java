@@ -16,6 +16,7 @@ import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.cluster.recovery.RecoveredGroup;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.persistence.tool.LogAction;
 import io.pekkoraft.persistence.tool.LogTool;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
@@ -80,7 +81,7 @@ public class LostMajorityTest {
   public static String verificationErrors(Path data) {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(said, true, UTF_8);
-    int code = LogTool.run(new String[] {"verify", data.toString()}, out, out);
+    int code = LogTool.run(LogAction.VERIFY, data, out, out);
     return code == 0 ? "" : said.toString(UTF_8);
   }
 

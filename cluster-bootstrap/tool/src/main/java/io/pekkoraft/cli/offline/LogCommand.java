@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.persistence.tool.LogAction;
 import io.pekkoraft.persistence.tool.LogTool;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,13 +26,6 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  raft log verify data/a", "  raft log repair --torn-tail data/a"})
 public final class LogCommand extends Subcommand {
-  enum Action {
-    VERIFY,
-    DUMP,
-    STATS,
-    REPAIR
-  }
-
   @Parameters(
       index = "0",
       paramLabel = "ACTION",
@@ -43,7 +35,7 @@ public final class LogCommand extends Subcommand {
         "stats: print sizes and numbers as JSON.",
         "repair: cut off a torn last write. Only this action changes files."
       })
-  Action action = Action.VERIFY;
+  LogAction action = LogAction.VERIFY;
 
   @Parameters(
       index = "1",
@@ -59,21 +51,15 @@ public final class LogCommand extends Subcommand {
 
   @Override
   protected int run(Console console) {
-    if (tornTail != (action == Action.REPAIR)) {
+    if (tornTail != (action == LogAction.REPAIR)) {
       throw new IllegalArgumentException("repair and --torn-tail must be given together");
     }
-    List<String> words =
-        new ArrayList<>(List.of(action.name().toLowerCase(Locale.ROOT), directory.toString()));
-    if (tornTail) {
-      words.add("--torn-tail");
-    }
-    String[] arguments = words.toArray(String[]::new);
-    if (!console.isJson() || action == Action.DUMP || action == Action.STATS) {
-      return LogTool.run(arguments, console.out(), console.err());
+    if (!console.isJson() || action.printsLines()) {
+      return LogTool.run(action, directory, console.out(), console.err());
     }
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream report = new PrintStream(said, true, UTF_8);
-    int code = LogTool.run(arguments, report, report);
+    int code = LogTool.run(action, directory, report, report);
     console.result(
         Map.of("exitCode", code, "report", said.toString(UTF_8).lines().toList()), List.of());
     return code;
