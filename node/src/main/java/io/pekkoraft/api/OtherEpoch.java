@@ -1,6 +1,6 @@
 package io.pekkoraft.api;
 
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +19,7 @@ record OtherEpoch(RaftClient client, long epoch) implements RaftClient {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return CompletableFuture.completedFuture(Refusal.otherEpoch(client.epoch()));
+    return CompletableFuture.completedFuture(Refusals.otherEpoch(client.epoch()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.pekkoraft.api;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.function.Function;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *   // It did not take effect and never will. The kind of outcome says why.
  * }
  * }</pre>
+ *
+ * <p>To react to a particular failure, use {@link #cause}. A reason is for people, and its words
+ * may change.
  */
 @StableApi
 @DoNotInherit
@@ -36,6 +40,21 @@ public sealed interface Outcome {
    */
   default boolean mayBeDone() {
     return this instanceof Committed || this instanceof Indeterminate;
+  }
+
+  /** Returns why the command has no result. One kind of outcome can have several causes. */
+  default Cause cause() {
+    return switch (this) {
+      case Committed _ -> Cause.NONE;
+      case NotLeader _ -> Cause.NO_LEADER;
+      case NoLeader none -> none.cause;
+      case Overloaded full -> full.cause;
+      case Indeterminate _ -> Cause.UNANSWERED;
+      case Rejected rejected -> rejected.cause;
+      case TooLarge _ -> Cause.INVALID;
+      case MemberFailed _ -> Cause.MEMBER_FAILED;
+      case TimedOut _ -> Cause.TIMED_OUT;
+    };
   }
 
   /**
@@ -73,15 +92,48 @@ public sealed interface Outcome {
    * The command did not take effect, because no leader is known.
    *
    * @param reason why there is none, as far as this process can tell
+   * @param cause {@code NO_LEADER}, {@code MEMBER_STOPPED}, {@code MEMBER_REMOVED} or {@code
+   *     CLOSED}
    */
-  record NoLeader(String reason) implements Outcome {}
+  record NoLeader(String reason, Cause cause) implements Outcome {
+    public NoLeader {
+      cause.requireOneOf(Cause.NO_LEADER, Cause.MEMBER_STOPPED, Cause.MEMBER_REMOVED, Cause.CLOSED);
+    }
+
+    /** Creates an outcome with the cause {@link Cause#NO_LEADER}. */
+    public NoLeader(String reason) {
+      this(reason, Cause.NO_LEADER);
+    }
+
+    @Override
+    public String toString() {
+      return "NoLeader[reason=" + reason + "]";
+    }
+  }
 
   /**
-   * The command did not take effect, because too many requests are waiting already.
+   * The command did not take effect, because too many requests are waiting already, or because the
+   * table of idempotency keys is full.
    *
    * @param retryAfter how long to wait before you try again
+   * @param cause {@code OVERLOADED} or {@code KEYS_FULL}
    */
-  record Overloaded(Duration retryAfter) implements Outcome {}
+  record Overloaded(Duration retryAfter, Cause cause) implements Outcome {
+    public Overloaded {
+      cause.requireOneOf(Cause.OVERLOADED, Cause.KEYS_FULL);
+    }
+
+    /** Creates an outcome with the cause {@link Cause#OVERLOADED}. */
+    public Overloaded(Duration retryAfter) {
+      this(retryAfter, Cause.OVERLOADED);
+    }
+
+    @Override
+    public String toString() {
+      String detail = cause == Cause.OVERLOADED ? "" : ", cause=" + cause;
+      return "Overloaded[retryAfter=" + retryAfter + detail + "]";
+    }
+  }
 
   /**
    * The command may have taken effect, may do so later, or may never do so. Typically the timeout
@@ -92,8 +144,24 @@ public sealed interface Outcome {
   /**
    * The command was refused and did not take effect. Repeating it does not help until the cause
    * that {@code reason} names is removed.
+   *
+   * @param cause {@code INVALID}, {@code SESSION_ENDED}, {@code OTHER_EPOCH} or {@code CLOSED}
    */
-  record Rejected(String reason) implements Outcome {}
+  record Rejected(String reason, Cause cause) implements Outcome {
+    public Rejected {
+      cause.requireOneOf(Cause.INVALID, Cause.SESSION_ENDED, Cause.OTHER_EPOCH, Cause.CLOSED);
+    }
+
+    /** Creates an outcome with the cause {@link Cause#INVALID}. */
+    public Rejected(String reason) {
+      this(reason, Cause.INVALID);
+    }
+
+    @Override
+    public String toString() {
+      return "Rejected[reason=" + reason + "]";
+    }
+  }
 
   /** The command did not take effect, because it has more than {@code limitBytes} bytes. */
   record TooLarge(long limitBytes) implements Outcome {}
@@ -112,4 +180,46 @@ public sealed interface Outcome {
    * log.
    */
   record TimedOut(Duration after) implements Outcome {}
+
+  /** Why a request has failed. Later versions may add causes. */
+  enum Cause {
+    /** The request has not failed. */
+    NONE,
+    /** No leader is known, or the member that was asked does not lead. */
+    NO_LEADER,
+    /** Too many requests are waiting. */
+    OVERLOADED,
+    /** The table of idempotency keys is full. Commands without a key are still accepted. */
+    KEYS_FULL,
+    /** The request timed out before it could take effect. */
+    TIMED_OUT,
+    /**
+     * No answer arrived. This is the only cause that leaves open whether a command has taken effect.
+     */
+    UNANSWERED,
+    /** The member cannot work; see {@link MemberFailed}. */
+    MEMBER_FAILED,
+    /** The member was stopped, or is stopping. */
+    MEMBER_STOPPED,
+    /** The member was removed from its group, and so no longer hears from a leader. */
+    MEMBER_REMOVED,
+    /** The session has ended. The command can be retried in another session. */
+    SESSION_ENDED,
+    /**
+     * The request is bound to one epoch, but its client has since learned that the group is in
+     * another.
+     */
+    OTHER_EPOCH,
+    /** The client or handle was closed. */
+    CLOSED,
+    /** The request itself is invalid, so a retry cannot help. */
+    INVALID;
+
+    private void requireOneOf(Cause... allowed) {
+      if (!Arrays.asList(allowed).contains(this)) {
+        throw new IllegalArgumentException(
+            "the cause is " + this + "; it must be one of " + Arrays.toString(allowed));
+      }
+    }
+  }
 }

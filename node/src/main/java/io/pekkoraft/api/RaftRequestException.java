@@ -1,7 +1,6 @@
 package io.pekkoraft.api;
 
 import io.pekkoraft.annotation.StableApi;
-import io.pekkoraft.message.Refusal;
 import java.util.Optional;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
@@ -64,8 +63,11 @@ public final class RaftRequestException extends RuntimeException {
       return "the member has failed or stopped (" + failed.reason() + ")";
     } else if (outcome instanceof Outcome.TimedOut late) {
       return "its timeout passed before a leader took it (" + late.after() + ")";
-    } else if (outcome.equals(Refusal.KEYS_ARE_FULL)) {
-      return Refusal.KEYS_ARE_FULL_TEXT;
+    } else if (outcome.cause() == Outcome.Cause.KEYS_FULL) {
+      return "the table of idempotency keys is full. Each key is kept for the time given in its"
+          + " request: retry later, use a shorter time, or raise"
+          + " pekko-raft.idempotency-table-bytes on all members. Commands without a key are still"
+          + " accepted";
     } else if (outcome instanceof Outcome.Overloaded) {
       return "too many requests are waiting; retry later";
     } else if (outcome instanceof Outcome.TooLarge large) {

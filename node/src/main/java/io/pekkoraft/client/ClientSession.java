@@ -1,9 +1,10 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.layout.SessionRequest;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -104,7 +105,7 @@ public final class ClientSession implements RaftSession {
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout, Runnable afterWait) {
     if (client.isClosed()) {
-      return CompletableFuture.completedFuture(Refusal.CLIENT_OF_SESSION_CLOSED);
+      return CompletableFuture.completedFuture(Refusals.CLIENT_OF_SESSION_CLOSED);
     }
     // Return a dependent stage. If the caller could cancel the original stage, the session would
     // never record the command as answered.
@@ -128,7 +129,7 @@ public final class ClientSession implements RaftSession {
     CompletableFuture<Long> turn = null;
     synchronized (this) {
       if (closed) {
-        return CompletableFuture.completedFuture(Refusal.SESSION_CLOSED);
+        return CompletableFuture.completedFuture(Refusals.SESSION_CLOSED);
       }
       if (window.size() + backlog.size() >= client.maxPerSession()) {
         return CompletableFuture.completedFuture(new Outcome.Overloaded(channel.retryAfter()));
@@ -276,11 +277,11 @@ public final class ClientSession implements RaftSession {
    * outcome unchanged.
    */
   private Outcome checkSessionEnd(Outcome outcome) {
-    if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+    if (outcome.cause() == Cause.SESSION_ENDED) {
       endReason = outcome;
     }
     Outcome end = endReason;
-    return end != null && Refusal.OTHER_EPOCH.isCauseOf(outcome) ? end : outcome;
+    return end != null && outcome.cause() == Cause.OTHER_EPOCH ? end : outcome;
   }
 
   /** Returns an epoch check that permanently ends the session on a mismatch. */
@@ -290,7 +291,7 @@ public final class ClientSession implements RaftSession {
       boolean isOwn = own.admits(present);
       if (!isOwn) {
         endReason =
-            Refusal.sessionEnded(
+            Refusals.sessionEnded(
                 "this session belongs to another epoch than %x: the group was recovered, restored or formed again"
                     .formatted(present));
       }

@@ -1,16 +1,16 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Sends requests to a group without a session, for callers whose requests are idempotent. Each
- * request is bound to an epoch, and fails with {@link Refusal#OTHER_EPOCH} if the route has moved
+ * request is bound to an epoch, and fails with {@link Cause#OTHER_EPOCH} if the route has moved
  * to another epoch. Thread-safe.
  */
 public interface EpochRoute {

@@ -6,7 +6,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -228,7 +228,7 @@ public final class GroupRoute implements EpochRoute {
       Function<EpochRoute, CompletionStage<R>> toOthers) {
     long present = epoch();
     if (!epoch.admits(present)) {
-      return CompletableFuture.completedFuture(type.failed(Refusal.otherEpoch(present)));
+      return CompletableFuture.completedFuture(type.failed(Refusals.otherEpoch(present)));
     }
     Request<R> request = new Request<>(type, new CompletableFuture<>(), scheduler.monotonicNanos());
     RaftGroup own;

@@ -1,12 +1,13 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.SessionRequest;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.message.RequestTracer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -147,7 +148,7 @@ public final class PatientClient {
   private <R> CompletionStage<R> request(
       ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
     if (closed) {
-      return CompletableFuture.completedFuture(type.failed(Refusal.HANDLE_CLOSED));
+      return CompletableFuture.completedFuture(type.failed(Refusals.HANDLE_CLOSED));
     }
     if (outstanding.get() >= maxRequests) {
       return CompletableFuture.completedFuture(type.failed(new Outcome.Overloaded(RETRY_AFTER)));
@@ -186,7 +187,7 @@ public final class PatientClient {
    */
   private static Outcome ended(Outcome failure) {
     return failure instanceof Outcome.NoLeader none
-            && (Refusal.MEMBER_STOPPED.isCauseOf(none) || Refusal.CLOSED.isCauseOf(none))
+            && (none.cause() == Cause.MEMBER_STOPPED || none.cause() == Cause.CLOSED)
         ? new Outcome.MemberFailed(none.reason())
         : failure;
   }

@@ -9,7 +9,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NameRules;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.observe.RequestTracers;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
@@ -147,7 +147,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   private <R> CompletionStage<R> withinLimits(
       ResultType<R> type, Supplier<CompletionStage<R>> request) {
     if (retries.isClosed()) {
-      return CompletableFuture.completedFuture(type.failed(Refusal.CLIENT_CLOSED));
+      return CompletableFuture.completedFuture(type.failed(Refusals.CLIENT_CLOSED));
     }
     if (waiting.incrementAndGet() > maxRequests || !credits.take()) {
       waiting.decrementAndGet();
@@ -229,7 +229,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   private CompletionStage<RaftHealth> health() {
     if (retries.isClosed() || queue.isClosed()) {
       String reason =
-          retries.isClosed() ? Refusal.CLIENT_CLOSED.reason() : Refusal.CLIENT_ENDED.reason();
+          retries.isClosed() ? Refusals.CLIENT_CLOSED.reason() : Refusals.CLIENT_ENDED.reason();
       return CompletableFuture.completedFuture(new RaftHealth(false, false, reason));
     }
     return actor.health();

@@ -10,7 +10,7 @@ import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.ClientMessage.Outcomes;
 import io.pekkoraft.message.ClientMessage.Part;
 import io.pekkoraft.message.ClientMessage.View;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.time.Termination;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.MemberActors;
@@ -168,7 +168,7 @@ final class RemoteClientActor {
       WeakReads weakReads,
       KnownEpochs epochs,
       Listener listener) {
-    Runnable closeQueue = Termination.atLatest(system, () -> queue.close(Refusal.CLIENT_ENDED));
+    Runnable closeQueue = Termination.atLatest(system, () -> queue.close(Refusals.CLIENT_ENDED));
     ActorRef<Object> started =
         system.systemActorOf(
             Behaviors.<Object>setup(context ->

@@ -11,7 +11,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.CommandRequest;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.ReadRequest;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.transport.Transport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ final class RequestSender {
       return;
     }
     if (!request.admitsEpoch(queue.epoch())) {
-      request.complete(Refusal.otherEpoch(queue.epoch()));
+      request.complete(Refusals.otherEpoch(queue.epoch()));
       return;
     }
     Bytes command = new Bytes(request.command());

@@ -1,7 +1,6 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -119,7 +118,7 @@ abstract class RetriedRequest<R> {
       doubt = unknown.reason();
     }
     Duration pause =
-        policy.retries(Refusal.of(failure), hasOtherMembers) ? pauseAfter(failure) : null;
+        policy.retries(failure.cause(), hasOtherMembers) ? pauseAfter(failure) : null;
     if (pause == null || leftNanos() <= pause.toNanos()) {
       giveUp();
     } else {

@@ -1,6 +1,6 @@
 package io.pekkoraft.client;
 
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.api.Outcome.Cause;
 
 /** Decides after which failures a client retries a request. */
 public enum RetryPolicy {
@@ -17,13 +17,13 @@ public enum RetryPolicy {
   /**
    * @param hasOtherMembers whether another member may serve the next attempt
    */
-  public boolean retries(Refusal cause, boolean hasOtherMembers) {
+  public boolean retries(Cause cause, boolean hasOtherMembers) {
     return switch (cause) {
       case NO_LEADER, MEMBER_STOPPED -> true;
-      case OVERLOADED, TIMED_OUT -> this != UNTIL_LED;
+      case OVERLOADED, KEYS_FULL, TIMED_OUT -> this != UNTIL_LED;
       case UNANSWERED -> this == IDEMPOTENT;
       case MEMBER_FAILED, MEMBER_REMOVED -> hasOtherMembers;
-      case SESSION_ENDED, OTHER_EPOCH, CLOSED, INVALID -> false;
+      case NONE, SESSION_ENDED, OTHER_EPOCH, CLOSED, INVALID -> false;
     };
   }
 }

@@ -1,9 +1,10 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.machine.SessionTable;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.message.RequestTracer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,13 +76,13 @@ final class SessionPool<S extends RaftSession> {
     long endNanos = scheduler.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
     Slot slot = take();
     if (slot == null) {
-      return CompletableFuture.completedFuture(Refusal.HANDLE_CLOSED);
+      return CompletableFuture.completedFuture(Refusals.HANDLE_CLOSED);
     }
     CompletionStage<Outcome> sent = send.apply(slot.session, timeout);
     return sent.thenCompose(
         tracer.carried(outcome -> {
           slot.outstanding.decrementAndGet();
-          if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+          if (outcome.cause() != Cause.SESSION_ENDED) {
             return sent;
           }
           retire(slot);

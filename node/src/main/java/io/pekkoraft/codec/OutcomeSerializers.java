@@ -63,7 +63,7 @@ final class OutcomeSerializers {
     }
   }
 
-  /** Serializes an outcome whose only field is a reason. */
+  /** Serializes an outcome that is sent as a reason. */
   private abstract static class OfReason<T extends Outcome> extends MessageSerializer<T> {
     private final Function<T, String> reason;
     private final Function<String, T> outcome;
@@ -86,7 +86,7 @@ final class OutcomeSerializers {
 
   static final class OfNoLeader extends OfReason<Outcome.NoLeader> {
     OfNoLeader() {
-      super(Outcome.NoLeader::reason, Outcome.NoLeader::new);
+      super(WireCauses::reason, WireCauses::noLeader);
     }
   }
 
@@ -98,7 +98,7 @@ final class OutcomeSerializers {
 
   static final class OfRejected extends OfReason<Outcome.Rejected> {
     OfRejected() {
-      super(Outcome.Rejected::reason, Outcome.Rejected::new);
+      super(WireCauses::reason, WireCauses::rejected);
     }
   }
 
@@ -108,7 +108,7 @@ final class OutcomeSerializers {
     }
   }
 
-  /** Serializes an outcome whose only field is a duration, as seconds and nanoseconds. */
+  /** Serializes an outcome that is sent as a duration, in seconds and nanoseconds. */
   private abstract static class OfDuration<T extends Outcome> extends MessageSerializer<T> {
     private final Function<T, Duration> duration;
     private final Function<Duration, T> outcome;
@@ -138,7 +138,7 @@ final class OutcomeSerializers {
 
   static final class OfOverloaded extends OfDuration<Outcome.Overloaded> {
     OfOverloaded() {
-      super(Outcome.Overloaded::retryAfter, Outcome.Overloaded::new);
+      super(WireCauses::delay, WireCauses::overloaded);
     }
   }
 

@@ -29,7 +29,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.HoldWrites;
 import io.pekkoraft.message.ReadRequest;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.observe.DecisionHistory;
 import io.pekkoraft.observe.FlightRecorder;
 import io.pekkoraft.observe.StatusTexts;
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The handle of a member that runs in this process. */
 final class LocalRaftGroup implements HostedMember {
-  private static final String STOPPED = Refusal.MEMBER_HAS_STOPPED.reason();
+  private static final String STOPPED = Refusals.MEMBER_HAS_STOPPED.reason();
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
   /** The number of pending requests that {@link #why} describes. */

@@ -4,7 +4,7 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.client.ExpiryTimer;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.time.Termination;
 import java.io.IOException;
@@ -176,7 +176,7 @@ final class MemberCleanup {
     }
     leaveHost.run();
     logShare.close();
-    requestQueue.close(Refusal.MEMBER_HAS_STOPPED);
+    requestQueue.close(Refusals.MEMBER_HAS_STOPPED);
     try {
       files.close();
     } catch (IOException e) {

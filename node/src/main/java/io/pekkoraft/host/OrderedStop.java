@@ -3,7 +3,7 @@ package io.pekkoraft.host;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.RequestQueue;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +73,7 @@ final class OrderedStop {
   }
 
   private CompletionStage<Done> drained(Duration atMost) {
-    CompletableFuture<Done> drained = requestQueue.drain(Refusal.MEMBER_IS_STOPPING);
+    CompletableFuture<Done> drained = requestQueue.drain(Refusals.MEMBER_IS_STOPPING);
     return Deadlines.complete(system, drained, atMost, Done::done);
   }
 }

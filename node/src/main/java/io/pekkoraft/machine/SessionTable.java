@@ -4,7 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.message.KeyRoom;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -245,7 +245,7 @@ public final class SessionTable {
                 : ((SessionRequest.Close) request).session();
     Session session = sessions.get(id);
     if (session == null) {
-      return Refusal.sessionEnded(
+      return Refusals.sessionEnded(
           "session " + id + " is over: it was closed, or not used for its time to live");
     }
     if (request instanceof SessionRequest.Close) {
@@ -421,7 +421,7 @@ public final class SessionTable {
     }
     if (countedForKeys(varying) >= keyLimitBytes()) {
       hasRefused |= !hasKeyLimit();
-      return Refusal.KEYS_ARE_FULL;
+      return Refusals.KEYS_ARE_FULL;
     }
     Answer whole = new Answer(index, calls.apply(command.command(), 0));
     Answer first = kept(whole, keyLimitBytes() - resultsBesideKeys(), varying);

@@ -8,12 +8,14 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Encodes the results of reads and membership changes as an {@link Outcome}. This is needed because
- * {@link PeerMessage.Answered}, {@link ClientRequest#complete} and the observers are released APIs
- * that accept only that type.
+ * Encodes the results of reads and membership changes as an {@link Outcome}, which is the only type
+ * of result in {@link PeerMessage.Answered} and for the observers. The encoding is part of the wire
+ * format.
  */
 @InternalApi
 public final class OutcomeEncoding {
+  private static final String AFTER_KIND = ": ";
+
   private OutcomeEncoding() {}
 
   /**
@@ -28,7 +30,7 @@ public final class OutcomeEncoding {
 
   /**
    * Encodes a successful change as {@code Committed}, with the new configuration as its result. A
-   * refusal is encoded by {@link Refusal#changeRefused}.
+   * refusal becomes {@code Rejected}, with a reason that begins with the kind of refusal.
    */
   public static Outcome encode(MembershipOutcome outcome) {
     if (outcome instanceof MembershipOutcome.Changed changed) {
@@ -36,7 +38,7 @@ public final class OutcomeEncoding {
           changed.index(), ConfigurationEntry.toPayload(changed.members()));
     }
     if (outcome instanceof MembershipOutcome.Refused refused) {
-      return Refusal.changeRefused(refused);
+      return new Outcome.Rejected(refused.why() + AFTER_KIND + refused.explanation());
     }
     return new Outcome.Indeterminate(((MembershipOutcome.Unknown) outcome).reason());
   }
@@ -59,9 +61,15 @@ public final class OutcomeEncoding {
     if (outcome instanceof Outcome.Indeterminate unknown) {
       return new MembershipOutcome.Unknown(unknown.reason());
     }
-    return Refusal.ofChange(outcome)
-        .orElseGet(() ->
-            new MembershipOutcome.Refused(MembershipOutcome.Refusal.NOT_ASKED, explain(outcome)));
+    if (outcome instanceof Outcome.Rejected rejected) {
+      for (MembershipOutcome.Refusal why : MembershipOutcome.Refusal.values()) {
+        String kind = why + AFTER_KIND;
+        if (rejected.reason().startsWith(kind)) {
+          return new MembershipOutcome.Refused(why, rejected.reason().substring(kind.length()));
+        }
+      }
+    }
+    return new MembershipOutcome.Refused(MembershipOutcome.Refusal.NOT_ASKED, explain(outcome));
   }
 
   private static String explain(Outcome refusal) {

@@ -16,6 +16,7 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.identity.PeerCheck;
@@ -113,6 +114,13 @@ public final class Follower extends Role {
         : "this member has heard no leader in term "
             + state().term()
             + " yet, and waits for one to be elected";
+  }
+
+  @Override
+  Outcome.NoLeader noLeader() {
+    return leader() == null && subsystems.ownMembership.isRemoved()
+        ? Refusals.MEMBER_WAS_REMOVED
+        : super.noLeader();
   }
 
   // --- AppendEntries (Raft 5.3)
@@ -303,7 +311,7 @@ public final class Follower extends Role {
       subsystems.absences.leave();
     }
     subsystems.held.hold(reads.takeAll());
-    subsystems.held.failed(reason(), new Outcome.NoLeader(reason()));
+    subsystems.held.failed(reason(), noLeader());
     if (node.isWitness() && !hasHeardLeader && !subsystems.ownMembership.isRemoved()) {
       // A witness requests no votes, so without a leader it would never contact its peers again.
       subsystems.staleDisk.greetAll();

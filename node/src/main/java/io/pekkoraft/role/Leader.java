@@ -390,9 +390,10 @@ public final class Leader extends Role {
     String reason = "this node stopped leading in term " + state().term();
     subsystems.applying.releaseHeldBack();
     subsystems.requests.leadershipLost(reason);
-    awaitLeader(parts.holds.endAll(), reason);
-    awaitLeader(parts.first.release(), reason);
-    awaitLeader(parts.reads.leave(), reason);
+    Outcome.NoLeader refusal = new Outcome.NoLeader(reason);
+    awaitLeader(parts.holds.endAll(), refusal);
+    awaitLeader(parts.first.release(), refusal);
+    awaitLeader(parts.reads.leave(), refusal);
   }
 
   /**

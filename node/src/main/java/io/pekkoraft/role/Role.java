@@ -76,6 +76,11 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   /** Explains why this member knows no working leader. Returns an empty string if it knows one. */
   abstract String reason();
 
+  /** Returns the refusal for a request that needs a leader while this member knows none. */
+  Outcome.NoLeader noLeader() {
+    return new Outcome.NoLeader(reason());
+  }
+
   @Override
   @SuppressWarnings("ReferenceEquality") // identity is meant
   public final Behavior<NodeCommand> receive(
@@ -388,7 +393,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
       if (read.command().length > limit) {
         read.complete(new Outcome.TooLarge(limit));
       } else if (!participates()) {
-        read.complete(new Outcome.NoLeader(reason()));
+        read.complete(noLeader());
       } else if (!subsystems.reads.takeWithoutLeader(read, this::proveFreshness)) {
         fresh.add(read);
       }
@@ -406,12 +411,12 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   /** Handles reads that must see all completed writes, and so need the leader's commit index. */
   void onFreshReads(List<ReadRequest> reads) {
-    awaitLeader(reads, reason());
+    awaitLeader(reads, noLeader());
   }
 
   /** Handles requests that only a leader can serve. */
   void onCommands(List<ClientRequest> requests) {
-    awaitLeader(requests, reason());
+    awaitLeader(requests, noLeader());
   }
 
   /**
@@ -425,12 +430,14 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /** Holds the requests if a leadership transfer is in progress, and refuses them otherwise. */
-  final void awaitLeader(List<? extends ClientRequest> requests, String reason) {
+  final void awaitLeader(List<? extends ClientRequest> requests, Outcome.NoLeader refusal) {
     if (subsystems.held.isOpen()) {
       subsystems.held.hold(requests);
     } else {
       String copies = leader() == null ? subsystems.copy.reason() : "";
-      refuse(requests, new Outcome.NoLeader(copies.isEmpty() ? reason : reason + "; " + copies));
+      refuse(
+          requests,
+          copies.isEmpty() ? refusal : new Outcome.NoLeader(refusal.reason() + "; " + copies));
     }
   }
 

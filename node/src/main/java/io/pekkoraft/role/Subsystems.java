@@ -2,7 +2,7 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.apply.ResultCheck;
 import io.pekkoraft.role.context.NodeContext;
@@ -224,7 +224,7 @@ public final class Subsystems {
 
   /** Called when the member's actor has stopped. */
   void stopped() {
-    held.failed(Refusal.MEMBER_HAS_STOPPED.reason(), Refusal.MEMBER_HAS_STOPPED);
+    held.failed(Refusals.MEMBER_HAS_STOPPED.reason(), Refusals.MEMBER_HAS_STOPPED);
     replies.stopWaiting();
     absences.leave();
   }

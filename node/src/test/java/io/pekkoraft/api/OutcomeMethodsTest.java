@@ -1,6 +1,7 @@
 package io.pekkoraft.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
@@ -67,5 +68,23 @@ class OutcomeMethodsTest {
     assertThat(new TransferOutcome.Aborted("").mayBeDone()).isTrue();
     assertThat(new TransferOutcome.Refused("").mayBeDone()).isFalse();
     assertThat(new TransferOutcome.NotLeader(null).mayBeDone()).isFalse();
+  }
+
+  @Test
+  void the_words_of_a_reason_do_not_decide_the_cause() {
+    assertThat(new Outcome.Rejected("the file is locked; open another").cause())
+        .isEqualTo(Outcome.Cause.INVALID);
+    assertThat(new Outcome.NoLeader("this member has stopped").cause())
+        .isEqualTo(Outcome.Cause.NO_LEADER);
+  }
+
+  @Test
+  void an_outcome_refuses_a_cause_of_another_kind() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new Outcome.Rejected("no", Outcome.Cause.UNANSWERED));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new Outcome.NoLeader("none", Outcome.Cause.NONE));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new Outcome.Overloaded(Duration.ZERO, Outcome.Cause.CLOSED));
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.message.RequestTracer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -54,7 +54,7 @@ class SessionPoolTest {
 
   @Test
   void a_command_whose_session_has_ended_is_retried_at_once_in_a_new_session() {
-    assertThat(propose(Refusal.sessionEnded("it is over"), DONE)).isEqualTo(DONE);
+    assertThat(propose(Refusals.sessionEnded("it is over"), DONE)).isEqualTo(DONE);
 
     assertThat(calls).containsExactly("propose in 1", "close 1", "propose in 2");
   }
@@ -65,7 +65,7 @@ class SessionPoolTest {
         List.of(
             new Outcome.Rejected("entry 7 is skipped on all members"),
             new Outcome.Indeterminate("no answer"),
-            Refusal.otherEpoch(1));
+            Refusals.otherEpoch(1));
 
     assertThat(failures).allMatch(failure -> propose(failure).equals(failure));
     assertThat(calls).hasSize(3).containsOnly("propose in 1");

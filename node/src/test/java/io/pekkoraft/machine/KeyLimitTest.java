@@ -11,7 +11,7 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.KeyRoom;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -121,7 +121,7 @@ class KeyLimitTest {
 
     ask(new SessionRequest.LimitKeys(MIB));
 
-    assertThat(keyed("new")).isEqualTo(Refusal.KEYS_ARE_FULL);
+    assertThat(keyed("new")).isEqualTo(Refusals.KEYS_ARE_FULL);
     assertThat(((Outcome.Committed) keyed(uuid(2))).index()).isEqualTo(3);
     assertThat(ask(new SessionRequest.Open(SECOND))).isInstanceOf(Outcome.Committed.class);
     assertThat(ask(new SessionRequest.Command(session, 1, 1, COMMAND)))

@@ -18,7 +18,6 @@ import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
@@ -159,7 +158,7 @@ final class ProcessMembership {
      * out, and its unknown outcome would replace the known reason for the failure.
      */
     private Duration neededAfter(Outcome failure) {
-      return Refusal.TIMED_OUT.isCauseOf(failure) ? shortestWaitForMembers : PAUSE;
+      return failure instanceof Outcome.TimedOut ? shortestWaitForMembers : PAUSE;
     }
 
     private CompletionStage<Outcome> attempt(Duration timeout) {

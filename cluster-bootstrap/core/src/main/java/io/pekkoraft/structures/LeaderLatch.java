@@ -1,11 +1,11 @@
 package io.pekkoraft.structures;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.Printable;
-import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +90,7 @@ public final class LeaderLatch implements AutoCloseable {
                 done.answer().useUntil(listenerHasReturned);
                 elected(done.answer());
                 listenerHasReturned.complete(Done.done());
-              } else if (!Refusal.CLOSED.isCauseOf(((TypedOutcome.Unanswered<?>) result).why())) {
+              } else if (((TypedOutcome.Unanswered<?>) result).why().cause() != Cause.CLOSED) {
                 structures.schedule(PAUSE, this::joinQueue);
               }
             },

@@ -2,8 +2,8 @@ package io.pekkoraft.structures;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.TypedOutcome;
-import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -213,7 +213,7 @@ public final class RaftHolding {
         lease
             .propose(Layout.command(release), timeout)
             .thenCompose(outcome -> {
-              if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // its end freed the grant
+              if (outcome.cause() == Cause.SESSION_ENDED) { // its end freed the grant
                 return CompletableFuture.completedFuture(
                     new TypedOutcome.Answered<>(0, Done.done()));
               }

@@ -3,6 +3,7 @@ package io.pekkoraft.structures;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
@@ -13,7 +14,7 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.client.ResultType;
 import io.pekkoraft.client.Retries;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.RequestTimeout;
 import io.pekkoraft.time.TimeAndChance;
@@ -353,7 +354,7 @@ public final class RaftStructures implements AutoCloseable {
     long deadlineNanos = deadlineNanos(timeout);
     return retry(ResultType.COMMAND, until(deadlineNanos), left -> present.propose(bytes, left))
         .thenCompose(outcome -> {
-          if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+          if (outcome.cause() != Cause.SESSION_ENDED) {
             return CompletableFuture.completedFuture(new Proposal(present, outcome));
           }
           SessionLease next = lease();
@@ -376,10 +377,10 @@ public final class RaftStructures implements AutoCloseable {
           // rejoins the group.
           boolean isStopped =
               client instanceof RaftGroup
-                  && Refusal.MEMBER_STOPPED.isCauseOf(failure)
+                  && failure.cause() == Cause.MEMBER_STOPPED
                   && stops.incrementAndGet() > 1;
-          Outcome why = isStopped ? new Outcome.MemberFailed(Refusal.describe(failure)) : failure;
-          if (isStopped || Refusal.CLOSED.isCauseOf(failure)) {
+          Outcome why = isStopped ? new Outcome.MemberFailed(Refusals.describe(failure)) : failure;
+          if (isStopped || failure.cause() == Cause.CLOSED) {
             holdings.refuseWaiting(why);
           }
           return why;

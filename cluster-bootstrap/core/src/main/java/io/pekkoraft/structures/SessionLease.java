@@ -1,8 +1,8 @@
 package io.pekkoraft.structures;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.RaftSession;
-import io.pekkoraft.message.Refusal;
 import io.pekkoraft.rules.ClockDrift;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
@@ -105,7 +105,7 @@ final class SessionLease {
         .thenApply(outcome -> {
           if (outcome instanceof Outcome.Committed) {
             prove(sentNanos.get());
-          } else if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+          } else if (outcome.cause() == Cause.SESSION_ENDED) {
             end();
           }
           return outcome;

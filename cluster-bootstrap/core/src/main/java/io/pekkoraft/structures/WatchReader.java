@@ -5,7 +5,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.WatchFailure.Reason;
 import io.pekkoraft.time.Deadlines;
@@ -195,16 +195,16 @@ public final class WatchReader {
       return now(terminating());
     }
     boolean isGone =
-        switch (Refusal.of(why)) {
+        switch (why.cause()) {
           case CLOSED, INVALID, OTHER_EPOCH, SESSION_ENDED -> true;
           // These refusals end the watch only if it reads directly from this process's member.
           // A remote client tries the other members.
           case MEMBER_FAILED, MEMBER_STOPPED, MEMBER_REMOVED ->
               origin.client() instanceof RaftGroup;
-          case NO_LEADER, OVERLOADED, TIMED_OUT, UNANSWERED -> false;
+          case NONE, NO_LEADER, OVERLOADED, KEYS_FULL, TIMED_OUT, UNANSWERED -> false;
         };
     return isGone
-        ? now(new Failed(Reason.MEMBER_GONE, Refusal.describe(why)))
+        ? now(new Failed(Reason.MEMBER_GONE, Refusals.describe(why)))
         : unavailable(why, after, askedNanos);
   }
 

@@ -531,7 +531,7 @@ class DistantGroupTest {
             return true;
           });
       assertThat(await(cluster, propose(cluster, "d", client, "late")))
-          .isEqualTo(new Outcome.Rejected("this client was closed"));
+          .isEqualTo(new Outcome.Rejected("this client was closed", Outcome.Cause.CLOSED));
     }
   }
 }

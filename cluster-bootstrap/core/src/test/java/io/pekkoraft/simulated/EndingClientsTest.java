@@ -106,7 +106,7 @@ class EndingClientsTest {
 
     for (RaftSession session : List.of(earlier, client.session(PATIENCE))) {
       assertThat(tallies.in("d", () -> session.propose(ADD, PATIENCE)))
-          .isEqualTo(new Outcome.NoLeader("this client was closed"));
+          .isEqualTo(new Outcome.NoLeader("this client was closed", Outcome.Cause.CLOSED));
     }
   }
 

@@ -8,7 +8,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,7 @@ class BlockedCallbacksTest {
     @Override
     public synchronized CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
       if (hasEndedTheSession) {
-        return CompletableFuture.completedFuture(Refusal.sessionEnded("the session is over"));
+        return CompletableFuture.completedFuture(Refusals.sessionEnded("the session is over"));
       }
       byte[] answer = log.apply(1, command);
       return CompletableFuture.completedFuture(new Outcome.Committed(log.index(), answer));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,7 +128,7 @@ class SessionLeaseTest {
   @Test
   void the_lease_ends_with_its_session() {
     SessionLease lease = lease("");
-    session.answer.complete(Refusal.sessionEnded("it has expired"));
+    session.answer.complete(Refusals.sessionEnded("it has expired"));
     var unused = lease.propose(new byte[1], TIME_TO_LIVE);
     assertThat(lease.isOver()).isTrue();
   }

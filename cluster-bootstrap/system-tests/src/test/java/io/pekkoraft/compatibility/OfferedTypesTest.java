@@ -37,6 +37,16 @@ class OfferedTypesTest {
   /** The excludes of japicmp in {@code pom.xml} give the reason. */
   private static final String REMOVED = "io.pekkoraft.testkit.Asked";
 
+  /**
+   * The parts that were added on purpose, by type. The manual of 0.6.0 shows no record pattern for
+   * these records, and the changelog gives the upgrade step.
+   */
+  private static final Map<String, List<String>> ADDED =
+      Map.of(
+          "io.pekkoraft.api.Outcome$NoLeader", List.of("io.pekkoraft.api.Outcome$Cause cause"),
+          "io.pekkoraft.api.Outcome$Overloaded", List.of("io.pekkoraft.api.Outcome$Cause cause"),
+          "io.pekkoraft.api.Outcome$Rejected", List.of("io.pekkoraft.api.Outcome$Cause cause"));
+
   @ParameterizedTest
   @MethodSource("io.pekkoraft.cluster.Release#supported")
   void released_records_sealed_types_and_enums_are_unchanged(Release release) throws Exception {
@@ -54,7 +64,10 @@ class OfferedTypesTest {
           parts(
               present,
               part -> mayGrow && !before.contains(part.getName()) && isMarkedInternal(part));
-      if (!now.equals(before)) {
+      List<String> added = ADDED.getOrDefault(type.getKey(), List.of());
+      List<String> others =
+          now.stream().filter(part -> before.contains(part) || !added.contains(part)).toList();
+      if (!others.equals(before)) {
         changed.put(type.getKey(), "was " + before + ", is " + now);
       }
     }

@@ -1,7 +1,7 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.api.Outcome.Cause;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
@@ -57,7 +57,7 @@ final class OnceWorkload implements Workload {
           FLOOD_TIMEOUT,
           (bytes, timeout) -> process.client.proposeOnce(key, FLOOD_KEPT, bytes, timeout),
           outcome -> {
-            if (outcome.equals(Refusal.KEYS_ARE_FULL)) {
+            if (outcome.cause() == Cause.KEYS_FULL) {
               run.story.reached(Situation.KEY_TABLE_FULL);
             }
           });

@@ -2,7 +2,7 @@ package io.pekkoraft.role.identity;
 
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.role.context.NodeContext;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ public final class OwnMembership {
   /** Explains why this node is not a member. Returns an empty string if it is one. */
   public String reason(boolean fetchesSnapshot) {
     if (isRemoved()) {
-      return Refusal.MEMBER_WAS_REMOVED.reason();
+      return Refusals.MEMBER_WAS_REMOVED.reason();
     }
     if (isInConfiguration()) {
       return "";

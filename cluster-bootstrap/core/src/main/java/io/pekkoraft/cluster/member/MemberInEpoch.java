@@ -7,7 +7,7 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.EpochBinding;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,7 +72,7 @@ final class MemberInEpoch implements RaftClient {
     if (running != null && binding.admits(running.epoch())) {
       return request.apply(running);
     }
-    Outcome why = running == null ? member.withoutGroup() : Refusal.otherEpoch(running.epoch());
+    Outcome why = running == null ? member.withoutGroup() : Refusals.otherEpoch(running.epoch());
     return CompletableFuture.completedFuture(refused.apply(why));
   }
 

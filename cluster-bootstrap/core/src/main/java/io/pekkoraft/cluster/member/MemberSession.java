@@ -4,7 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.client.EpochBinding;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -60,18 +60,18 @@ final class MemberSession implements RaftSession {
     synchronized (this) {
       RaftGroup running = member.running();
       if (closed) {
-        return refused(Refusal.SESSION_CLOSED);
+        return refused(Refusals.SESSION_CLOSED);
       }
       if (running != openedIn && id() != 0) {
         return refused(
-            Refusal.sessionEnded(
+            Refusals.sessionEnded(
                 "session " + id() + " is over: the member that opened it has ended"));
       }
       if (running == null) {
         return refused(member.withoutGroup());
       }
       if (!ofView.admits(running.epoch())) {
-        return refused(Refusal.otherEpoch(running.epoch()));
+        return refused(Refusals.otherEpoch(running.epoch()));
       }
       if (session == null || running != openedIn) {
         openedIn = running;

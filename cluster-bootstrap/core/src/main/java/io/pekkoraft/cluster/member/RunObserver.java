@@ -8,7 +8,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.List;
@@ -92,7 +92,7 @@ final class RunObserver implements NodeObserver {
   @Override
   public void removed() {
     lifecycle.log(
-        Level.INFO, membership.identity().group() + ": " + Refusal.MEMBER_WAS_REMOVED.reason());
+        Level.INFO, membership.identity().group() + ": " + Refusals.MEMBER_WAS_REMOVED.reason());
     formation.removed();
   }
 

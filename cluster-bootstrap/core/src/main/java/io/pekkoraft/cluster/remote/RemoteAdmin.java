@@ -3,7 +3,7 @@ package io.pekkoraft.cluster.remote;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.message.Bytes;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
@@ -219,7 +219,7 @@ public final class RemoteAdmin implements Extension {
         .giveUpEffect(asked.giveUp(), asked.timeout())
         .thenApply(outcome -> {
           if (!outcome.isAnswered()) {
-            return new RemoteAnswer.Effects(group.waitingEffects(), Refusal.describe(outcome));
+            return new RemoteAnswer.Effects(group.waitingEffects(), Refusals.describe(outcome));
           }
           LOG.info("{}: an operator has given up the effect {}", asked.group(), asked.giveUp());
           return new RemoteAnswer.Effects(group.waitingEffects(), "");

@@ -3,7 +3,6 @@ package io.pekkoraft.journal.client;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.OperationResult;
-import io.pekkoraft.message.Refusal;
 
 /** Creates the exceptions for failed changes. The messages give the cause and the remedy. */
 final class ChangeFailures {
@@ -52,7 +51,7 @@ final class ChangeFailures {
               .formatted(limit.limitBytes());
       return of(change, Reason.TOO_LARGE, why);
     }
-    return switch (Refusal.of(outcome)) {
+    return switch (outcome.cause()) {
       case OTHER_EPOCH -> epochChanged(change);
       case CLOSED -> GroupLink.closedFailure(change.mayBeDone);
       default -> of(change, Reason.UNAVAILABLE, "It was refused: " + outcome + ".");

@@ -1,12 +1,12 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalLimits;
 import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
-import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -316,7 +316,7 @@ final class ChangeSender {
         outcome = new Outcome.Indeterminate("the result is unreadable: " + e.getMessage());
       }
     }
-    if (Refusal.OTHER_EPOCH.isCauseOf(outcome)) {
+    if (outcome.cause() == Cause.OTHER_EPOCH) {
       link.leave(epoch);
     }
     EndedChanges completions = new EndedChanges();
@@ -401,7 +401,7 @@ final class ChangeSender {
    * retried, and otherwise fails it.
    */
   private boolean refused(PendingChange change, Outcome outcome, EndedChanges completions) {
-    if (!outcome.isAnswered() && GroupLink.retries(Refusal.of(outcome))) {
+    if (GroupLink.retries(outcome.cause())) {
       change.mayBeDone |= outcome.mayBeDone();
       return false;
     }

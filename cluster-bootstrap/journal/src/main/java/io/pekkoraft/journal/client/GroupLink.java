@@ -1,11 +1,11 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.client.RetryPolicy;
 import io.pekkoraft.journal.protocol.Partitioning;
-import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -72,7 +72,7 @@ final class GroupLink {
    * Returns whether to retry a request after this refusal. The decision relies on two facts: all
    * journal requests are idempotent, and the route can send a retry to another member.
    */
-  static boolean retries(Refusal cause) {
+  static boolean retries(Cause cause) {
     return RetryPolicy.IDEMPOTENT.retries(cause, true);
   }
 

@@ -1,13 +1,13 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.PageQuery;
-import io.pekkoraft.message.Refusal;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -110,24 +110,24 @@ final class PageReader {
         return;
       }
       Outcome why = ((ReadOutcome.Refused) outcome).why();
-      Refusal cause = Refusal.of(why);
-      if (cause == Refusal.OTHER_EPOCH) {
+      Cause cause = why.cause();
+      if (cause == Cause.OTHER_EPOCH) {
         link.leave(epoch);
         if (consistency instanceof ReadConsistency.NotBefore) {
           fail(Reason.EPOCH_CHANGED, "The journal was recovered, restored or formed again.");
         } else {
           attempt(link.epoch());
         }
-      } else if (cause == Refusal.CLOSED) {
+      } else if (cause == Cause.CLOSED) {
         closed();
-      } else if (cause == Refusal.INVALID && !Arrays.equals(query, forOlder)) {
+      } else if (cause == Cause.INVALID && !Arrays.equals(query, forOlder)) {
         query = forOlder;
         attempt(epoch);
       } else if (!GroupLink.retries(cause)) {
         fail(Reason.UNAVAILABLE, "The journal refused a read: " + why + ".");
       } else if (link.nanosUntil(deadline) <= GroupLink.RETRY_AFTER.toNanos()) {
         fail(Reason.UNAVAILABLE, link.noAnswer(why));
-      } else if (cause == Refusal.TIMED_OUT) {
+      } else if (cause == Cause.TIMED_OUT) {
         link.execute(() -> attempt(epoch));
       } else {
         link.after(GroupLink.RETRY_AFTER, () -> attempt(epoch), this::closed);

@@ -7,7 +7,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.ResultType;
 import io.pekkoraft.client.Retries;
-import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.Refusals;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -85,6 +85,6 @@ public record TableClient(RaftClient group, ClientScheduler scheduler) {
             new TimeoutException(
                 "The journal's placement group has not answered in time. Check that a majority of"
                     + " the storage nodes runs, and try again. The last attempt: "
-                    + Refusal.describe(outcome)));
+                    + Refusals.describe(outcome)));
   }
 }
