@@ -882,6 +882,7 @@
                   <!-- The manual of 0.6.0 showed none of these. -->
                   <exclude>io.pekkoraft.api.Effect#Effect(long,int,byte[])</exclude>
                   <exclude>io.pekkoraft.api.Leadership#Leadership(long,long,boolean,long,long)</exclude>
+                  <exclude>io.pekkoraft.api.RaftStatus#RaftStatus(io.pekkoraft.log.GroupIdentity,io.pekkoraft.log.NodeId,io.pekkoraft.api.RaftStatus$Role,long,io.pekkoraft.log.NodeId,long,long,long,long,long,long,io.pekkoraft.log.Configuration,java.lang.String,io.pekkoraft.api.StoppedApplying,java.util.List,java.lang.String,boolean,java.time.Duration,int)</exclude>
                   <exclude>io.pekkoraft.cluster.PekkoRaft#PekkoRaft()</exclude>
                   <exclude>io.pekkoraft.log.HardState#HardState(long,io.pekkoraft.log.NodeId,long,boolean)</exclude>
                   <exclude>io.pekkoraft.message.NodeCommand$Applied</exclude>

@@ -1,6 +1,7 @@
 package io.pekkoraft.api;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.api.RaftStatus.Condition;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
     if (why != null) {
       return new RaftHealth(status.role() != RaftStatus.Role.FAILED, false, why);
     }
-    return StatusPhrases.cannotWriteSnapshots(status) || StatusPhrases.hasOldEffects(status)
+    return status.has(Condition.STATE_UNWRITABLE) || status.has(Condition.EFFECTS_WAIT)
         ? new RaftHealth(true, true, status.reason())
         : GOOD;
   }
@@ -46,7 +47,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
     if (!serves
         || status.removed()
         || status.stopped() != null
-        || StatusPhrases.isOutvoted(status)) {
+        || status.has(Condition.CONTRADICTED)) {
       return status.role() + (status.reason().isEmpty() ? "" : ": " + status.reason());
     }
     if (!status.configuration().isVoter(status.node()) && !status.reason().isEmpty()) {

@@ -7,6 +7,7 @@ import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  *     reports an age of at most one second, even if the leader's last messages before the sleep
  *     arrived late
  * @param version the version of the state machine that is active at {@code appliedIndex}
+ * @param conditions the problems in {@code reason} that affect the member's {@link RaftHealth} and
+ *     have no component of their own
  */
 @StableApi
 public record RaftStatus(
@@ -63,7 +66,8 @@ public record RaftStatus(
     String autopilot,
     boolean removed,
     @Nullable Duration age,
-    int version) {
+    int version,
+    Set<Condition> conditions) {
 
   /** Creates the status of a member that is not the leader and applies commands normally. */
   public RaftStatus(
@@ -99,7 +103,8 @@ public record RaftStatus(
         "",
         false,
         null,
-        1);
+        1,
+        Set.of());
   }
 
   /**
@@ -113,6 +118,11 @@ public record RaftStatus(
         .filter(known -> known.lacks() < lastIndex || known.snapshotBytes() > 0)
         .mapToLong(MemberProgress::lacks)
         .findFirst();
+  }
+
+  /** Returns whether the member is in this condition. */
+  public boolean has(Condition condition) {
+    return conditions.contains(condition);
   }
 
   /** Returns a copy with another reason. */
@@ -136,7 +146,21 @@ public record RaftStatus(
         autopilot,
         removed,
         age,
-        version);
+        version,
+        conditions);
+  }
+
+  /** A problem of a member that still takes part. Later versions may add conditions. */
+  public enum Condition {
+    /**
+     * The member's results differ from those of its leader or of a majority. It neither leads nor
+     * answers reads, and is not ready.
+     */
+    CONTRADICTED,
+    /** The state machine of this voter fails to write its state, so that the log fills up. */
+    STATE_UNWRITABLE,
+    /** This leader has been unable to carry out an effect for a long time. */
+    EFFECTS_WAIT
   }
 
   /** The role of a member in the Raft protocol. */

@@ -5,6 +5,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.CheckedState.Finding;
 import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.Bytes;
@@ -256,7 +257,7 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
-  public String stateFinding() {
+  public Finding stateFinding() {
     return stateMachine.finding();
   }
 

@@ -58,7 +58,7 @@ final class CheckSchedule {
     return state.needsCheck();
   }
 
-  String finding() {
+  CheckedState.Finding finding() {
     return state.finding();
   }
 }

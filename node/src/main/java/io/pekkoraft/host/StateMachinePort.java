@@ -88,8 +88,8 @@ final class StateMachinePort {
     return checks != null && checks.isAwaited();
   }
 
-  String finding() {
-    return checks == null ? "" : checks.finding();
+  CheckedState.Finding finding() {
+    return checks == null ? CheckedState.Finding.NONE : checks.finding();
   }
 
   /** Asks the state machine whether it is fast. If it throws, returns the safe default of false. */

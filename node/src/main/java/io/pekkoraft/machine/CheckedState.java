@@ -9,9 +9,16 @@ public interface CheckedState {
   /** Called between two commands, by the thread that runs the state machine. */
   void check();
 
+  /** Returns the problem that the last check found, or {@link Finding#NONE}. Thread-safe. */
+  Finding finding();
+
   /**
-   * Describes the problem that the last check found, and how to fix it. Returns an empty string if
-   * there is no problem. Thread-safe.
+   * A problem of the state.
+   *
+   * @param text describes the problem and how to fix it; empty if there is no problem
+   * @param isUnwritable whether the problem prevents snapshots
    */
-  String finding();
+  record Finding(String text, boolean isUnwritable) {
+    public static final Finding NONE = new Finding("", false);
+  }
 }

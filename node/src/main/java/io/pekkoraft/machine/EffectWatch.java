@@ -1,6 +1,5 @@
 package io.pekkoraft.machine;
 
-import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.machine.EffectTable.Waiting;
@@ -65,7 +64,8 @@ public final class EffectWatch {
     WaitingEffects effects = waiting(1);
     return effects.age().compareTo(TOO_OLD) < 0
         ? ""
-        : "%s: %d, the oldest for %d min. List them, or give one up, with raft effects"
-            .formatted(StatusPhrases.EFFECTS_WAIT, effects.count(), effects.age().toMinutes());
+        : ("effects wait to be carried out: %d, the oldest for %d min. List them, or give one up,"
+                + " with raft effects")
+            .formatted(effects.count(), effects.age().toMinutes());
   }
 }

@@ -287,8 +287,9 @@ final class ReplicatedMachine<S>
   }
 
   @Override
-  public String finding() {
-    return roundTrip.finding().isEmpty() ? queryFinding : roundTrip.finding();
+  public Finding finding() {
+    String unwritable = roundTrip.finding();
+    return unwritable.isEmpty() ? new Finding(queryFinding, false) : new Finding(unwritable, true);
   }
 
   private byte[] tooEarly(int needed) {

@@ -1,6 +1,5 @@
 package io.pekkoraft.replicated;
 
-import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import io.pekkoraft.values.ChangesInPlace;
 import org.slf4j.Logger;
@@ -102,10 +101,7 @@ final class RoundTripCheck {
   }
 
   private static String described(String remedy, String error) {
-    return "%s, so the log will fill up. %s. The cause is that %s"
-        .formatted(
-            StatusPhrases.UNWRITABLE,
-            remedy,
-            error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)));
+    return "no snapshot can be written, so the log will fill up. %s. The cause is that %s"
+        .formatted(remedy, error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)));
   }
 }

@@ -2,18 +2,23 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.RaftStatus.Condition;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.CheckedState.Finding;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.NodeState;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +28,8 @@ record StatusReport(Role role, Subsystems subsystems) {
   RaftStatus status() {
     NodeContext node = subsystems.node;
     NodeState state = node.state();
+    Finding stateTrouble = subsystems.stateTrouble();
+    String effectTrouble = role instanceof Leader ? node.effectTrouble() : "";
     return new RaftStatus(
         node.identity().group(),
         node.self(),
@@ -36,17 +43,32 @@ record StatusReport(Role role, Subsystems subsystems) {
         state.log().firstIndex(),
         state.snapshotIndex(),
         state.configuration(),
-        reasons(),
+        reasons(stateTrouble, effectTrouble),
         subsystems.applying.stopped(),
         role instanceof Leader leader ? leader.parts.membership.progress() : List.of(),
         subsystems.autopilot.decision(),
         subsystems.ownMembership.isRemoved(),
         subsystems.reads.appliedAge(),
-        subsystems.applying.version());
+        subsystems.applying.version(),
+        conditions(stateTrouble, effectTrouble));
+  }
+
+  private Set<Condition> conditions(Finding stateTrouble, String effectTrouble) {
+    Set<Condition> conditions = EnumSet.noneOf(Condition.class);
+    if (subsystems.applying.results().isContradicted()) {
+      conditions.add(Condition.CONTRADICTED);
+    }
+    if (stateTrouble.isUnwritable()) {
+      conditions.add(Condition.STATE_UNWRITABLE);
+    }
+    if (!effectTrouble.isEmpty()) {
+      conditions.add(Condition.EFFECTS_WAIT);
+    }
+    return Collections.unmodifiableSet(conditions);
   }
 
   /** Describes all current problems of this member. */
-  private String reasons() {
+  private String reasons(Finding stateTrouble, String effectTrouble) {
     StoppedApplying stopped = subsystems.applying.stopped();
     return Stream.of(
             subsystems.duplicates.isShared() ? subsystems.duplicates.reason() : role.reason(),
@@ -58,8 +80,8 @@ record StatusReport(Role role, Subsystems subsystems) {
             subsystems.applying.damage(),
             stopped == null ? "" : stopped.toString(),
             subsystems.applying.results().trouble(),
-            subsystems.stateTrouble(),
-            role instanceof Leader ? subsystems.node.effectTrouble() : "")
+            stateTrouble.text(),
+            effectTrouble)
         .filter(why -> !why.isEmpty())
         .distinct() // a removed member without a leader gives the same reason twice
         .collect(Collectors.joining("; "));

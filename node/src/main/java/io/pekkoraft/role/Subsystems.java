@@ -2,6 +2,7 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.CheckedState.Finding;
 import io.pekkoraft.message.Refusals;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.apply.ResultCheck;
@@ -136,16 +137,16 @@ public final class Subsystems {
   }
 
   /**
-   * Explains why no correct snapshot of the state can be written, or returns an empty string. This
-   * problem must not make a member unready. A non-voter therefore does not report it, because the
-   * health check treats a non-voter with any problem as not ready.
+   * Explains why no correct snapshot of the state can be written, or returns {@link Finding#NONE}.
+   * This problem must not make a member unready. A non-voter therefore does not report it, because
+   * the health check treats a non-voter with any problem as not ready.
    */
-  String stateTrouble() {
+  Finding stateTrouble() {
     if (!node.state().configuration().isVoter(node.self())) {
-      return "";
+      return Finding.NONE;
     }
     String unwritable = compaction.budget().trouble();
-    return unwritable.isEmpty() ? ports.stateFinding() : unwritable;
+    return unwritable.isEmpty() ? ports.stateFinding() : new Finding(unwritable, true);
   }
 
   /** Explains why this node is not a member. Returns an empty string if it is one. */

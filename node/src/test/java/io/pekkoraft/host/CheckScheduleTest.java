@@ -33,8 +33,8 @@ class CheckScheduleTest {
           }
 
           @Override
-          public String finding() {
-            return "";
+          public Finding finding() {
+            return Finding.NONE;
           }
         };
     CheckSchedule checks = new CheckSchedule(state, () -> nowNanos);

@@ -7,6 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.CheckedState.Finding;
 import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.Bytes;
@@ -332,8 +333,8 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   public void storeVerdict(@Nullable StoredVerdict verdict) {}
 
   @Override
-  public String stateFinding() {
-    return "";
+  public Finding stateFinding() {
+    return Finding.NONE;
   }
 
   @Override

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.RaftStatus.Condition;
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.machine.ChangedBuild;
 import java.io.IOException;
 import java.io.InputStream;
@@ -112,7 +112,7 @@ class OutvotingTest {
     cluster.calm();
     cluster.elapse(Duration.ofSeconds(20));
 
-    assertThat(cluster.status(c).reason().contains(StatusPhrases.OUTVOTED))
+    assertThat(cluster.status(c).has(Condition.CONTRADICTED))
         .as("only a wrong state keeps it out: %s", cluster.status(c))
         .isEqualTo(machine(c).state != 0);
   }
@@ -121,7 +121,7 @@ class OutvotingTest {
     for (String member : cluster.members()) {
       if (cluster.isRunning(member) && machine(member).state != 0) {
         assertThat(member).isEqualTo(c);
-        assertThat(cluster.status(c).reason()).contains(StatusPhrases.OUTVOTED);
+        assertThat(cluster.status(c).conditions()).contains(Condition.CONTRADICTED);
       }
     }
   }
@@ -205,7 +205,7 @@ class OutvotingTest {
 
     assertThat(cluster.leader()).isIn(a, d);
     cluster.call(d, new byte[1]);
-    assertThat(cluster.status(c).reason()).contains(StatusPhrases.OUTVOTED);
+    assertThat(cluster.status(c).conditions()).contains(Condition.CONTRADICTED);
   }
 
   @Test

@@ -45,7 +45,8 @@ class OfferedTypesTest {
       Map.of(
           "io.pekkoraft.api.Outcome$NoLeader", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.Outcome$Overloaded", List.of("io.pekkoraft.api.Outcome$Cause cause"),
-          "io.pekkoraft.api.Outcome$Rejected", List.of("io.pekkoraft.api.Outcome$Cause cause"));
+          "io.pekkoraft.api.Outcome$Rejected", List.of("io.pekkoraft.api.Outcome$Cause cause"),
+          "io.pekkoraft.api.RaftStatus", List.of("java.util.Set conditions"));
 
   @ParameterizedTest
   @MethodSource("io.pekkoraft.cluster.Release#supported")

@@ -1,6 +1,5 @@
 package io.pekkoraft.role.apply;
 
-import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.ChangedBuild;
 import io.pekkoraft.machine.ResultHistory;
@@ -84,12 +83,11 @@ public final class OwnResults {
       return "";
     }
     return ("from entry %d on, this member's state machine has produced other results than that of"
-            + " %s. Until it has the results %s, it neither leads nor answers reads. Keep its data"
-            + " directory, which may have the only right state. %s")
+            + " %s. Until it has the results on which a majority agrees, it neither leads nor"
+            + " answers reads. Keep its data directory, which may have the only right state. %s")
         .formatted(
             verdict.index(),
             verdict.majority().stream().findFirst().map(NodeId::value).orElse("another member"),
-            StatusPhrases.OUTVOTED,
             ChangedBuild.RESULTS_DIFFER);
   }
 }

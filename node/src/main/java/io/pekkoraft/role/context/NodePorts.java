@@ -7,6 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.CheckedState.Finding;
 import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.Bytes;
@@ -164,7 +165,7 @@ public interface NodePorts {
   boolean awaitsStateCheck();
 
   /** See {@link io.pekkoraft.machine.CheckedState#finding}. */
-  String stateFinding();
+  Finding stateFinding();
 
   /**
    * Returns the bit set of the {@link Feature}s that this member may use. {@link Feature#SLEEP} may

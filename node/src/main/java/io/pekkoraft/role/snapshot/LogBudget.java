@@ -1,6 +1,5 @@
 package io.pekkoraft.role.snapshot;
 
-import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
@@ -197,8 +196,7 @@ public final class LogBudget {
     if (!isUnwritable()) {
       return "";
     }
-    return StatusPhrases.UNWRITABLE
-        + ", so the log "
+    return "no snapshot can be written, so the log "
         + (awaitsRepair()
             ? "has filled pekko-raft.retained-log-bytes and snapshots.kept-log-bytes, and takes"
                 + " only a few commands a second. Pause the other senders, and repeat a command"

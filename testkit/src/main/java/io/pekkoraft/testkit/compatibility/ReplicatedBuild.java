@@ -80,8 +80,9 @@ final class ReplicatedBuild implements CheckedBuild {
     // The recording has only the copy, so an edit of what the copy lacks would go unnoticed.
     CheckedState checked = (CheckedState) machine;
     checked.check();
-    if (!checked.finding().isEmpty()) {
-      throw new AssertionError(notSafe(checked.finding()));
+    String finding = checked.finding().text();
+    if (!finding.isEmpty()) {
+      throw new AssertionError(notSafe(finding));
     }
     return values.write(ReplicatedInternals.copyOfState(machine));
   }

@@ -5,6 +5,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.CheckedState.Finding;
 import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.Bytes;
@@ -367,8 +368,8 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   @Override
-  public String stateFinding() {
-    return "";
+  public Finding stateFinding() {
+    return Finding.NONE;
   }
 
   @Override

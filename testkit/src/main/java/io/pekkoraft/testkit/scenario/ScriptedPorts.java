@@ -5,6 +5,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.CheckedState.Finding;
 import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.Bytes;
@@ -238,7 +239,7 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
-  public String stateFinding() {
+  public Finding stateFinding() {
     return delegate.stateFinding();
   }
 

@@ -1,7 +1,6 @@
 package io.pekkoraft.cluster.backup;
 
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.api.StatusPhrases;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
@@ -133,7 +132,7 @@ public final class BackupSource implements RemoteAdmin.Source {
         status.appliedIndex() > 0
             && !status.removed()
             && status.stopped() == null
-            && !StatusPhrases.isOutvoted(status)
+            && !status.has(RaftStatus.Condition.CONTRADICTED)
             && status.role() != RaftStatus.Role.FAILED
             && !status.configuration().isWitness(status.node());
     boolean leads = status.role() == RaftStatus.Role.LEADER;

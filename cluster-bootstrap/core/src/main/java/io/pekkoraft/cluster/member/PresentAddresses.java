@@ -54,7 +54,8 @@ final class PresentAddresses {
         status.autopilot(),
         status.removed(),
         status.age(),
-        status.version());
+        status.version(),
+        status.conditions());
   }
 
   private static String address(Member member, AddressBook book, Consumer<String> log) {

@@ -11,10 +11,13 @@ import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.codec.WireConditions;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.layout.LogValues;
 import io.pekkoraft.layout.MalformedBytesException;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Bytes;
 import java.time.Duration;
@@ -370,7 +373,7 @@ final class AdminCodec {
     Fields.writeCounter(output, "first index", status.firstIndex());
     Fields.writeCounter(output, "snapshot index", status.snapshotIndex());
     LogValues.writeConfiguration(output, status.configuration());
-    Fields.writeReason(output, status.reason());
+    Fields.writeReason(output, WireConditions.reason(status));
     StoppedApplying stopped = status.stopped();
     Fields.writeBoolean(output, stopped != null);
     if (stopped != null) {
@@ -400,26 +403,40 @@ final class AdminCodec {
   }
 
   private static RaftStatus readStatus(Input input) {
+    GroupIdentity group = LogValues.readGroup(input);
+    NodeId node = LogValues.readNode(input);
+    Role role = Role.valueOf(Fields.readName(input));
+    long term = Fields.readCounter(input, "term");
+    NodeId leader = readNodeOrNone(input);
+    long commitIndex = Fields.readCounter(input, "commit index");
+    long appliedIndex = Fields.readCounter(input, "applied index");
+    long durableIndex = Fields.readCounter(input, "durable index");
+    long lastIndex = Fields.readCounter(input, "last index");
+    long firstIndex = Fields.readCounter(input, "first index");
+    long snapshotIndex = Fields.readCounter(input, "snapshot index");
+    Configuration configuration = LogValues.readConfiguration(input);
+    String reason = Fields.readReason(input);
     return new RaftStatus(
-        LogValues.readGroup(input),
-        LogValues.readNode(input),
-        Role.valueOf(Fields.readName(input)),
-        Fields.readCounter(input, "term"),
-        readNodeOrNone(input),
-        Fields.readCounter(input, "commit index"),
-        Fields.readCounter(input, "applied index"),
-        Fields.readCounter(input, "durable index"),
-        Fields.readCounter(input, "last index"),
-        Fields.readCounter(input, "first index"),
-        Fields.readCounter(input, "snapshot index"),
-        LogValues.readConfiguration(input),
-        Fields.readReason(input),
+        group,
+        node,
+        role,
+        term,
+        leader,
+        commitIndex,
+        appliedIndex,
+        durableIndex,
+        lastIndex,
+        firstIndex,
+        snapshotIndex,
+        configuration,
+        reason,
         Fields.readBoolean(input, "stopped") ? readStopped(input) : null,
         readProgress(input),
         Fields.readReason(input),
         Fields.readBoolean(input, "removed"),
         readAge(input),
-        Fields.readVersion(input));
+        Fields.readVersion(input),
+        WireConditions.conditions(reason));
   }
 
   private static @Nullable Duration readAge(Input input) {

@@ -10,6 +10,7 @@ import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.MembershipOutcome.Refusal;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.RaftStatus.Condition;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.api.WaitingEffects;
@@ -23,9 +24,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the encoding of administration requests and replies. */
 class AdminCodecTest {
@@ -130,7 +134,8 @@ class AdminCodecTest {
                   "b is gone",
                   true,
                   Duration.ofMillis(70),
-                  2)),
+                  2,
+                  Set.of())),
           new RemoteAnswer.Why(
               new Explanation(
                   STATUS,
@@ -162,6 +167,25 @@ class AdminCodecTest {
     assertThat(serializer.fromBinary(serializer.toBinary(sent), serializer.manifest(sent)))
         .isEqualTo(sent);
     assertThat(serializer.identifier()).isEqualTo(1_746_203_927);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CONTRADICTED, 'Until it has the results on which a majority agrees, it neither leads'",
+    "STATE_UNWRITABLE, 'no snapshot can be written, so the log is filling up'",
+    "EFFECTS_WAIT, 'effects wait to be carried out: 3, the oldest for 2 min'"
+  })
+  void a_condition_is_sent_as_the_phrase_of_release_0_6_0(Condition condition, String released) {
+    RaftStatus status = received(STATUS.withReason(released));
+
+    assertThat(status.conditions()).containsExactly(condition);
+    assertThat(received(status).reason()).isEqualTo(released);
+    assertThat(received(status.withReason("other words")).conditions()).containsExactly(condition);
+  }
+
+  private static RaftStatus received(RaftStatus sent) {
+    RemoteAnswer answer = AdminCodec.answer(AdminCodec.of(new RemoteAnswer.Status(sent)));
+    return ((RemoteAnswer.Status) answer).status();
   }
 
   @Test

@@ -76,7 +76,8 @@ class MoveStepsTest {
         "",
         false,
         null,
-        1);
+        1,
+        Set.of());
   }
 
   private static RaftStatus leader(Configuration members, String up) {

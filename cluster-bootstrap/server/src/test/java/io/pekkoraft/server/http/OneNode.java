@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
@@ -281,7 +282,8 @@ final class OneNode implements ServedNode, RaftGroup {
             "c is gone",
             removed,
             age,
-            1));
+            1,
+            Set.of()));
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.codec.WireConditions;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
@@ -155,7 +156,8 @@ public record HttpAdmin(NodeClient client) implements Admin {
             members.autopilot(),
             status.removed(),
             /* age= */ Duration.ZERO,
-            /* version= */ 1));
+            /* version= */ 1,
+            WireConditions.conditions(status.reason())));
   }
 
   @Override

@@ -64,7 +64,8 @@ class HealthVerdictTest {
               "",
               false,
               Duration.ZERO,
-              1);
+              1,
+              Set.of());
       var store = new Explanation.Queue("store", full ? 10 : 9, 10);
       var why = new Explanation(status, List.of(), List.of(), List.of(store), List.of(), List.of());
       return () -> CompletableFuture.completedFuture(why);
