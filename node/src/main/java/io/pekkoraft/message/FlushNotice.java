@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param index the last entry on the leader's disk
  */
 @InternalApi
-public record FlushNotice(long term, long index) implements LaterMessage {
+public record FlushNotice(long term, long index) implements PeerMessage {
   @Override
   public <R> R accept(Visitor<R> visitor) {
     return visitor.onFlushNotice(this);

@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public record LogEndReport(long term, boolean isReply, LogPosition last, List<NodeId> voters)
-    implements LaterMessage {
+    implements PeerMessage {
 
   public LogEndReport {
     voters = List.copyOf(voters);

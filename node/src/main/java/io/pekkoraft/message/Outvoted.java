@@ -9,7 +9,7 @@ import org.apache.pekko.annotation.InternalApi;
  * feature for it, and ignores it.
  */
 @InternalApi
-public record Outvoted(long term, long index, List<NodeId> majority) implements LaterMessage {
+public record Outvoted(long term, long index, List<NodeId> majority) implements PeerMessage {
   public Outvoted {
     majority = List.copyOf(majority);
   }

@@ -24,7 +24,33 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @StableApi
 @DoNotInherit
-public sealed interface PeerMessage extends Carried {
+public sealed interface PeerMessage extends Carried
+    permits PeerMessage.VoteRequest,
+        PeerMessage.VoteReply,
+        PeerMessage.AppendEntries,
+        PeerMessage.AppendReply,
+        PeerMessage.Heartbeat,
+        PeerMessage.HeartbeatReply,
+        PeerMessage.InstallSnapshot,
+        PeerMessage.InstallSnapshotReply,
+        PeerMessage.PreVoteRequest,
+        PeerMessage.PreVoteReply,
+        PeerMessage.TimeoutNow,
+        PeerMessage.ReadIndexRequest,
+        PeerMessage.ReadIndexReply,
+        PeerMessage.ForwardProposal,
+        PeerMessage.ForwardReply,
+        PeerMessage.AboutSnapshots,
+        PeerMessage.AboutSleep,
+        PeerMessage.Introduction,
+        PeerMessage.Removed,
+        PeerMessage.OtherLife,
+        PeerMessage.Acknowledged,
+        PeerMessage.AboutNamesakes,
+        FlushNotice,
+        LogEndReport,
+        Outvoted,
+        Resignation {
 
   /** The transfer id that means that no leadership transfer is in progress. */
   long NO_TRANSFER = 0;
@@ -745,10 +771,10 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * The messages that put an idle group to sleep and wake it. This type is also the parent of
-   * {@link LaterMessage}. The subtypes are internal, and a later release may have more.
+   * The messages that put an idle group to sleep and wake it. The subtypes are internal, and a later
+   * release may have more.
    */
-  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp, LaterMessage {
+  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp {
     @Override
     default <R> R accept(Visitor<R> visitor) {
       return visitor.onSleep(this);

@@ -10,7 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param term the term of that leadership
  */
 @InternalApi
-public record Resignation(long term) implements LaterMessage {
+public record Resignation(long term) implements PeerMessage {
   @Override
   public <R> R accept(Visitor<R> visitor) {
     return visitor.onResignation(this);

@@ -38,15 +38,21 @@ class OfferedTypesTest {
   private static final String REMOVED = "io.pekkoraft.testkit.Asked";
 
   /**
-   * The parts that were added on purpose, by type. The manual of 0.6.0 shows no record pattern for
-   * these records, and the changelog gives the upgrade step.
+   * The parts that were added on purpose, by type. The manual of 0.6.0 shows neither a record
+   * pattern nor a switch for these types, and the changelog gives the upgrade step.
    */
   private static final Map<String, List<String>> ADDED =
       Map.of(
           "io.pekkoraft.api.Outcome$NoLeader", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.Outcome$Overloaded", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.Outcome$Rejected", List.of("io.pekkoraft.api.Outcome$Cause cause"),
-          "io.pekkoraft.api.RaftStatus", List.of("java.util.Set conditions"));
+          "io.pekkoraft.api.RaftStatus", List.of("java.util.Set conditions"),
+          "io.pekkoraft.message.PeerMessage",
+              List.of(
+                  "io.pekkoraft.message.FlushNotice",
+                  "io.pekkoraft.message.LogEndReport",
+                  "io.pekkoraft.message.Outvoted",
+                  "io.pekkoraft.message.Resignation"));
 
   @ParameterizedTest
   @MethodSource("io.pekkoraft.cluster.Release#supported")
