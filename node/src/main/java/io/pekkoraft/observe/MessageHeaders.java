@@ -1,6 +1,5 @@
 package io.pekkoraft.observe;
 
-import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FlushNotice;
 import io.pekkoraft.message.LogEndReport;
@@ -69,7 +68,8 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
     "WakeUp",
     "Outvoted",
     "FlushNotice",
-    "LogEndReport"
+    "LogEndReport",
+    "Resignation"
   };
 
   int kind;
@@ -215,13 +215,9 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
     return set(20, m.index(), m.round(), 0);
   }
 
-  /**
-   * Records a resignation as the message that represents it on the wire, so that tools of earlier
-   * releases can read the record.
-   */
   @Override
   public Boolean onResignation(Resignation m) {
-    return read(WireForms.toWire(m));
+    return set(29, 0, 0, 0);
   }
 
   @Override

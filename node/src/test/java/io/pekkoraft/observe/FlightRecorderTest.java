@@ -60,13 +60,13 @@ class FlightRecorderTest {
   }
 
   @Test
-  void a_resignation_is_recorded_under_a_message_name_that_tools_of_earlier_releases_know() {
+  void a_resignation_is_recorded_under_its_own_name() {
     var unused = addMembers(1);
 
     recorder.sent(new Envelope(HEADER, new Resignation(8)));
 
     assertThat(recorder.read().lines())
         .extracting(line -> ((FlightRecord.Message) line).kind())
-        .containsExactly("ReadIndexReply");
+        .containsExactly("Resignation");
   }
 }

@@ -6,9 +6,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.TypedStateMachine;
-import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Query;
 import io.pekkoraft.replicated.Replicated;
@@ -35,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -108,8 +105,7 @@ public final class Cluster extends ClusterMembers {
   /** Creates a group whose messages are serialized. No member is started. */
   static Cluster through(Simulator simulation) {
     Cluster cluster = new Cluster(simulation);
-    UnaryOperator<Envelope> codec = SwarmSetup.codec();
-    simulation.network().setWire(envelope -> WireForms.toWire(codec.apply(envelope)));
+    simulation.network().setWire(SwarmSetup.codec());
     return cluster;
   }
 

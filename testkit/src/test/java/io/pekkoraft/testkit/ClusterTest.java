@@ -11,6 +11,7 @@ import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.testkit.workload.HashStateMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -360,17 +361,14 @@ class ClusterTest {
   }
 
   @Test
-  void an_injected_read_index_reply_with_round_zero_is_decoded_as_a_resignation_request() {
+  void a_leader_resigns_at_an_injected_request() {
     Cluster group = Cluster.of(3);
     group.drop(PeerMessage.AppendReply.class); // so that the leader gets no lease
     group.drop(PeerMessage.HeartbeatReply.class);
     group.await("a leader", Cluster.ELECTION_LIMIT, () -> group.leader() != null);
     String elected = Objects.requireNonNull(group.leader());
 
-    group.inject(
-        group.others(elected).get(0),
-        elected,
-        new PeerMessage.ReadIndexReply(group.term(elected), 0, 0));
+    group.inject(group.others(elected).get(0), elected, new Resignation(group.term(elected)));
 
     assertThat(group.leader()).isNull();
   }

@@ -2,7 +2,6 @@ package io.pekkoraft.testkit.engine;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
-import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.JournalEvent.Founded;
@@ -374,7 +373,7 @@ public final class SimulatedMember {
     NodeCommand handed = command;
     if (command instanceof Envelope envelope) {
       simulation.invariants().arrives(this, envelope);
-      handed = WireForms.fromWire(simulation.tampering().handed(this, envelope));
+      handed = simulation.tampering().handed(this, envelope);
     }
     Behavior<NodeCommand> next = Behavior.interpretMessage(before, null, handed);
     if (next instanceof Role changed) {

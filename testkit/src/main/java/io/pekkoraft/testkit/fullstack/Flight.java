@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.annotation.StableApi;
-import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.engine.Wires;
@@ -36,7 +35,7 @@ public final class Flight {
     this.number = number;
     this.from = from;
     this.to = to;
-    this.message = message instanceof Envelope envelope ? WireForms.toWire(envelope) : message;
+    this.message = message;
     this.parcel = parcel;
     this.wire = wire;
   }

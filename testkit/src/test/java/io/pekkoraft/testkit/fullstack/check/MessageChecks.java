@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit.fullstack.check;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
@@ -98,7 +97,7 @@ public final class MessageChecks {
 
   /** Checks that a deserialized message equals the one that was sent. */
   public void arrived(Flight flight, Object arrived) {
-    if (flight.message() instanceof Envelope sent && !isSame(WireForms.fromWire(sent), arrived)) {
+    if (flight.message() instanceof Envelope sent && !isSame(sent, arrived)) {
       world.violation("what arrives is what was sent", flight + " arrives as " + arrived);
     }
   }
