@@ -886,6 +886,7 @@
                   <exclude>io.pekkoraft.cluster.PekkoRaft#PekkoRaft()</exclude>
                   <exclude>io.pekkoraft.log.HardState#HardState(long,io.pekkoraft.log.NodeId,long,boolean)</exclude>
                   <exclude>io.pekkoraft.message.NodeCommand$Applied</exclude>
+                  <exclude>io.pekkoraft.message.NodeCommand$TakeSnapshot</exclude>
                   <exclude>io.pekkoraft.message.NodeCommand$Visitor</exclude>
                   <exclude>io.pekkoraft.message.PeerMessage$Heartbeat#PeerMessage$Heartbeat(long,long,long,long,long,long,long,java.util.List,long)</exclude>
                   <exclude>io.pekkoraft.message.PeerMessage$Visitor</exclude>

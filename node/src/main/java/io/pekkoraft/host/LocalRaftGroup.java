@@ -357,16 +357,17 @@ final class LocalRaftGroup implements HostedMember {
         timeout.compareTo(MAX_TIMEOUT) < 0 ? RequestQueue.bounded(timeout) : MAX_TIMEOUT;
     Consumer<String> refused =
         why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
-    NodeCommand.TakeSnapshot request =
+    node.tell(
         new NodeCommand.TakeSnapshot(
             purpose == Purpose.BACKUP,
             unreadable,
             atMost.toNanos() / THROTTLED_SHARE,
+            leastIndex,
+            purpose == Purpose.RELEASE,
+            unwantedIndex,
+            begun,
             answer::complete,
-            refused);
-    node.tell(
-        new NodeCommand.TakeSnapshotThrough(
-            request, leastIndex, purpose == Purpose.RELEASE, unwantedIndex, begun));
+            refused));
     stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
     return Deadlines.fail(
         system,

@@ -67,9 +67,6 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     R onTakeSnapshot(TakeSnapshot take);
 
     @InternalApi
-    R onTakeSnapshotThrough(TakeSnapshotThrough take);
-
-    @InternalApi
     R onHoldWrites(HoldWrites hold);
 
     R onGetStatus(GetStatus get);
@@ -382,8 +379,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Requests a snapshot that includes everything that this member has applied. Exactly one of the
-   * two consumers is called, once, in the member's actor. Neither may block.
+   * Requests a snapshot that includes everything that this member has applied. Exactly one of
+   * {@code taken} and {@code refused} is called, once, in the member's actor. Neither may block.
    *
    * @param withState whether the snapshot must be a file, even if the state is in a durable store
    *     of its own
@@ -391,6 +388,14 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *     missing, or null
    * @param patienceNanos how long the writing of the snapshot may be throttled in favour of client
    *     requests
+   * @param leastIndex the index of an entry that the snapshot must also include, and that may not
+   *     be applied yet; 0 for none
+   * @param releasesOlder whether the member releases the older snapshots that it still keeps for
+   *     finished backups and transfers. If so, the reply waits for any older snapshot that is still
+   *     being written
+   * @param unwantedIndex entries up to this one are no longer kept for slow followers; 0 for none
+   * @param begun receives the snapshot's last index as soon as that index is fixed. It may be
+   *     called more than once, and must not block
    * @param taken receives the snapshot when it is durable
    * @param refused receives the reason why there is no snapshot
    */
@@ -398,38 +403,16 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       boolean withState,
       @Nullable SnapshotDescriptor unreadable,
       long patienceNanos,
+      long leastIndex,
+      boolean releasesOlder,
+      long unwantedIndex,
+      LongConsumer begun,
       Consumer<SnapshotDescriptor> taken,
       Consumer<String> refused)
       implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.onTakeSnapshot(this);
-    }
-  }
-
-  /**
-   * Requests a snapshot like {@link TakeSnapshot}, but the snapshot must also include a given
-   * entry.
-   *
-   * @param leastIndex the index of that entry, which may not be applied yet
-   * @param releasesOlder whether the member releases the older snapshots that it still keeps for
-   *     finished backups and transfers. If so, the reply waits for any older snapshot that is still
-   *     being written
-   * @param unwantedIndex entries up to this one are no longer kept for slow followers; 0 for none
-   * @param begun receives the snapshot's last index as soon as that index is fixed. It may be
-   *     called more than once, and must not block
-   */
-  @InternalApi
-  record TakeSnapshotThrough(
-      TakeSnapshot request,
-      long leastIndex,
-      boolean releasesOlder,
-      long unwantedIndex,
-      LongConsumer begun)
-      implements NodeCommand {
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-      return visitor.onTakeSnapshotThrough(this);
     }
   }
 

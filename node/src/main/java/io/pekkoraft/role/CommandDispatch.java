@@ -132,16 +132,10 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
 
   @Override
   public Role onTakeSnapshot(NodeCommand.TakeSnapshot take) {
-    return onTakeSnapshotThrough(
-        new NodeCommand.TakeSnapshotThrough(take, 0, false, 0, index -> {}));
-  }
-
-  @Override
-  public Role onTakeSnapshotThrough(NodeCommand.TakeSnapshotThrough take) {
     if (role.participates()) {
       subsystems.compaction.take(take);
     } else {
-      take.request().refused().accept(role.reason());
+      take.refused().accept(role.reason());
     }
     return role;
   }

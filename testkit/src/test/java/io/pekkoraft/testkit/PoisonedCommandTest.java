@@ -287,7 +287,7 @@ class PoisonedCommandTest {
   private void askForSnapshot(String member) {
     cluster
         .member(member)
-        .deliver(new NodeCommand.TakeSnapshot(false, null, 0, taken -> {}, why -> {}));
+        .deliver(new NodeCommand.TakeSnapshot(false, null, 0, 0, false, 0, begun -> {}, taken -> {}, why -> {}));
   }
 
   /**

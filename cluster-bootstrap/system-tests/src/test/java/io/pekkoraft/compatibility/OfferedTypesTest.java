@@ -47,6 +47,12 @@ class OfferedTypesTest {
           "io.pekkoraft.api.Outcome$Overloaded", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.Outcome$Rejected", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.RaftStatus", List.of("java.util.Set conditions"),
+          "io.pekkoraft.message.NodeCommand$TakeSnapshot",
+              List.of(
+                  "long leastIndex",
+                  "boolean releasesOlder",
+                  "long unwantedIndex",
+                  "java.util.function.LongConsumer begun"),
           "io.pekkoraft.message.PeerMessage",
               List.of(
                   "io.pekkoraft.message.FlushNotice",

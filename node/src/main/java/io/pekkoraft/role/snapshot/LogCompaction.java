@@ -11,7 +11,6 @@ import io.pekkoraft.machine.SnapshotLaterException;
 import io.pekkoraft.machine.UnwritableStateException;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
 import io.pekkoraft.message.NodeCommand.TakeSnapshot;
-import io.pekkoraft.message.NodeCommand.TakeSnapshotThrough;
 import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.role.apply.ApplyStall;
 import io.pekkoraft.role.apply.Applying;
@@ -22,7 +21,6 @@ import io.pekkoraft.state.RaftEvent;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,8 +69,7 @@ public final class LogCompaction implements Applying.Listener {
   /**
    * @param index the minimum index of the snapshot
    */
-  private record Wanted(
-      long index, TakeSnapshot asked, boolean releasesOlder, LongConsumer begun, long sinceNanos) {}
+  private record Wanted(long index, TakeSnapshot asked, long sinceNanos) {}
 
   public LogCompaction(NodeContext node, NodePorts ports, Applying applying) {
     this.node = node;
@@ -186,8 +183,7 @@ public final class LogCompaction implements Applying.Listener {
   // --- snapshots on request
 
   /** Takes a snapshot, unless the newest one already covers all applied entries. */
-  public void take(TakeSnapshotThrough take) {
-    TakeSnapshot asked = take.request();
+  public void take(TakeSnapshot asked) {
     StoppedApplying stopped = applying.stopped();
     if (node.isWitness()) {
       asked.refused().accept("a witness has no state: ask another member");
@@ -199,18 +195,12 @@ public final class LogCompaction implements Applying.Listener {
       if (asked.unreadable() != null) {
         unreadable(asked.unreadable());
       }
-      if (take.releasesOlder()) {
+      if (asked.releasesOlder()) {
         export.releaseSilent();
       }
-      budget.keepNoneThrough(take.unwantedIndex());
-      long index = Math.max(take.leastIndex(), applying.appliedIndex());
-      unanswered.add(
-          new Wanted(
-              Math.max(1, index),
-              asked,
-              take.releasesOlder(),
-              take.begun(),
-              node.monotonicNanos()));
+      budget.keepNoneThrough(asked.unwantedIndex());
+      long index = Math.max(asked.leastIndex(), applying.appliedIndex());
+      unanswered.add(new Wanted(Math.max(1, index), asked, node.monotonicNanos()));
       answerWanted();
     }
   }
@@ -236,7 +226,7 @@ public final class LogCompaction implements Applying.Listener {
       SnapshotDescriptor newest = answer(one);
       SnapshotDescriptor begun = newest == null ? export.writing() : newest;
       if (begun != null && begun.index() >= one.index()) {
-        one.begun().accept(begun.index());
+        one.asked().begun().accept(begun.index());
       }
       if (newest != null) {
         one.asked().taken().accept(newest);
@@ -247,7 +237,7 @@ public final class LogCompaction implements Applying.Listener {
 
   private @Nullable SnapshotDescriptor answer(Wanted wanted) {
     SnapshotDescriptor newest = node.state().snapshot();
-    if (wanted.releasesOlder() && export.writesBefore(wanted.index())) {
+    if (wanted.asked().releasesOlder() && export.writesBefore(wanted.index())) {
       return null;
     }
     if (!wanted.asked().withState()) {
