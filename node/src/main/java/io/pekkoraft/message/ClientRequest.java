@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's request that is waiting for its outcome. It is completed once, by whichever comes
  * first: its result, a refusal or its deadline.
+ *
+ * <p>A request is a command, unless it is a {@link ReadRequest} or a {@link MembershipRequest}.
+ * Those have result types of their own. Any request can be refused with an {@link Outcome}, so code
+ * that only holds or refuses requests need not tell them apart.
  */
 @StableApi
 @DoNotInherit
@@ -28,11 +32,7 @@ public interface ClientRequest {
     return LogEntry.Kind.COMMAND;
   }
 
-  /**
-   * Returns the consistency of a read, or null for a command. A read is never appended to the log.
-   * Its successful outcome is nevertheless {@code Committed}, with the index of the last entry that
-   * the answer includes.
-   */
+  /** Returns the consistency of a {@link ReadRequest}, or null for any other request. */
   default @Nullable ReadConsistency consistency() {
     return null;
   }
@@ -87,14 +87,13 @@ public interface ClientRequest {
    */
   @InternalApi
   default @Nullable ReadRequest asRead() {
-    ReadConsistency consistency = consistency();
-    return consistency == null ? null : new AdaptedRequest.OfRead(this, consistency);
+    return null;
   }
 
   /** Returns this request as a membership change, or null if it is not one. */
   @InternalApi
   default @Nullable MembershipRequest asMembershipChange() {
-    return kind() == LogEntry.Kind.CONFIGURATION ? new AdaptedRequest.OfMembership(this) : null;
+    return null;
   }
 
   /** Returns true once the request is complete, which means that its caller no longer waits. */

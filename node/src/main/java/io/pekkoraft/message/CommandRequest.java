@@ -8,4 +8,4 @@ import org.apache.pekko.annotation.InternalApi;
  * io.pekkoraft.api.Outcome}.
  */
 @InternalApi
-public non-sealed interface CommandRequest extends RaftRequest {}
+public interface CommandRequest extends ClientRequest {}

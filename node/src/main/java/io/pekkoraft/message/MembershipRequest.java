@@ -6,7 +6,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /** A request to change the members. The leader may need several log entries to carry it out. */
 @InternalApi
-public non-sealed interface MembershipRequest extends RaftRequest {
+public interface MembershipRequest extends ClientRequest {
 
   @Override
   default MembershipRequest asMembershipChange() {

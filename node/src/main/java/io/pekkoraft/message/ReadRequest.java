@@ -6,7 +6,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /** A query for the state machine. It is never appended to the log, and never forwarded. */
 @InternalApi
-public non-sealed interface ReadRequest extends RaftRequest {
+public interface ReadRequest extends ClientRequest {
 
   /** Returns how recent the state has to be. */
   @Override

@@ -88,7 +88,6 @@ public class OutcomeTest {
     }
   }
 
-  /** Implements {@link ReadRequest}, so that the roles pass on this object without wrapping it. */
   private static final class Read extends Request implements ReadRequest {
     private final ReadConsistency consistency;
 

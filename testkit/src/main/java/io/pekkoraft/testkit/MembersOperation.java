@@ -5,6 +5,7 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.OutcomeEncoding;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.util.function.Consumer;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A membership change that a test has requested, with its outcome. */
 @StableApi
-public final class MembersOperation extends OperatorRequest {
+public final class MembersOperation extends OperatorRequest implements MembershipRequest {
   private final WantedMembers members;
   private final Simulator simulation;
   private Consumer<MembershipOutcome> then = outcome -> {};
@@ -25,6 +26,7 @@ public final class MembersOperation extends OperatorRequest {
     this.members = members;
   }
 
+  @Override
   @InternalApi
   public WantedMembers members() {
     return members;
@@ -45,6 +47,12 @@ public final class MembersOperation extends OperatorRequest {
     } else {
       listener.accept(known);
     }
+  }
+
+  @Override
+  @InternalApi
+  public void complete(MembershipOutcome outcome) {
+    complete(OutcomeEncoding.encode(outcome));
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.PeerMessage.Removed;
-import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.leadership.LeadershipTransfer;
 import io.pekkoraft.role.leadership.QuorumWatch;
@@ -384,7 +383,7 @@ public final class MembershipChange {
   /** Returns whether the request is one of the pending changes. */
   @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean isAsked(ClientRequest request) {
-    return asked.stream().anyMatch(present -> RaftRequest.original(present.request) == request);
+    return asked.stream().anyMatch(present -> present.request == request);
   }
 
   private boolean answers(NodeId member) {

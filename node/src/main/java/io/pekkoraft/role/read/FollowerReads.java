@@ -6,7 +6,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
-import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
@@ -93,7 +92,7 @@ public final class FollowerReads {
 
   @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean has(ClientRequest read) {
-    return rounds.hasAny(held -> RaftRequest.original(held) == read);
+    return rounds.hasAny(held -> held == read);
   }
 
   /** Removes and returns all pending reads. */

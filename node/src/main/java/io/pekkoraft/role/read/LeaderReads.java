@@ -6,7 +6,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
-import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTrace;
 import io.pekkoraft.message.RequestTracer;
@@ -156,7 +155,7 @@ public final class LeaderReads {
   @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean has(ClientRequest read) {
     return rounds.hasAny(requester ->
-        requester instanceof LocalClient own && RaftRequest.original(own.read()) == read);
+        requester instanceof LocalClient own && own.read() == read);
   }
 
   public void forgetDone() {

@@ -5,7 +5,6 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.apply.OwnResults;
@@ -141,7 +140,7 @@ public final class Reads {
   @SuppressWarnings("ReferenceEquality") // identity is meant
   public String awaited(ClientRequest read) {
     return waiting.entrySet().stream()
-        .filter(at -> at.getValue().stream().anyMatch(one -> RaftRequest.original(one) == read))
+        .filter(at -> at.getValue().stream().anyMatch(one -> one == read))
         .map(at -> "entry " + at.getKey() + " to be committed and applied here")
         .findFirst()
         .orElse("");

@@ -4,7 +4,6 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.role.context.RoleSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,9 +58,7 @@ public final class HeldRequests {
 
   /** Describes why the request is pending, or returns an empty string if it is not held here. */
   public String awaited(ClientRequest request) {
-    return held.stream().map(RaftRequest::original).anyMatch(request::equals)
-        ? "the next leader"
-        : "";
+    return held.contains(request) ? "the next leader" : "";
   }
 
   /** Drops the requests that have timed out. */

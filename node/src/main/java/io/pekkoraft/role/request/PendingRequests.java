@@ -3,7 +3,6 @@ package io.pekkoraft.role.request;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.RaftRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -43,7 +42,7 @@ public final class PendingRequests {
   @SuppressWarnings("ReferenceEquality") // identity is meant
   public long indexOf(ClientRequest request) {
     for (Appended pending : appended) {
-      if (RaftRequest.original(pending.request()) == request) {
+      if (pending.request() == request) {
         return pending.index();
       }
     }

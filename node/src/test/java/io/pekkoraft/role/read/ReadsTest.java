@@ -82,18 +82,12 @@ class ReadsTest {
   }
 
   @Test
-  void a_member_explains_what_a_pending_read_waits_for_even_if_it_has_a_custom_request_type() {
+  void a_member_explains_what_a_pending_read_waits_for() {
     RoleUnderTest leader = leader();
-    Request plain =
-        new Request(3) {
-          @Override
-          public ReadConsistency consistency() {
-            return ReadConsistency.linearizable();
-          }
-        };
-    leader.deliver(new NodeCommand.Proposals(List.of(plain)));
+    Request read = Request.read(3, ReadConsistency.linearizable());
+    leader.deliver(new NodeCommand.Proposals(List.of(read)));
     List<String> awaited = new ArrayList<>();
-    leader.deliver(new NodeCommand.Explain(List.of(plain), said -> awaited.addAll(said.awaited())));
+    leader.deliver(new NodeCommand.Explain(List.of(read), said -> awaited.addAll(said.awaited())));
     assertThat(awaited).containsExactly("a majority to confirm that this member leads");
   }
 

@@ -2,14 +2,16 @@ package io.pekkoraft.testkit.engine;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.message.OutcomeEncoding;
+import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.testkit.Counters;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A client's read, with its outcome. */
-public final class ReadOperation implements ClientRequest {
+public final class ReadOperation implements ReadRequest {
   private final Simulator simulation;
   private final SimulatedMember node;
   private final byte[] query;
@@ -67,6 +69,11 @@ public final class ReadOperation implements ClientRequest {
   }
 
   @Override
+  public boolean isBarrier() {
+    return false;
+  }
+
+  @Override
   public boolean mayTakeEffect() {
     throw simulation.invariants().violation("a read is never appended", toString());
   }
@@ -74,6 +81,11 @@ public final class ReadOperation implements ClientRequest {
   @Override
   public boolean isDone() {
     return outcome != null;
+  }
+
+  @Override
+  public void complete(ReadOutcome answer) {
+    complete(OutcomeEncoding.encode(answer));
   }
 
   @Override
