@@ -8,9 +8,9 @@ import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 
 /**
- * All settings that the roles read. Add new settings to this record, because {@link NodeSettings}
- * is a released record, whose components must not change. Values that change while a member runs
- * come from {@link NodePorts}.
+ * All settings that the roles read: the {@link NodeSettings} of the protocol, and what depends on
+ * the kind of group or on the process. The policy decides how large a command may be. Values that
+ * change while a member runs come from {@link NodePorts}.
  *
  * @param keyLimitBytes the size limit of the table of idempotency keys. The member writes this
  *     value to the log when it leads
