@@ -5,8 +5,9 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The verdict of a leader of 0.5.0 or 0.6.0 on a follower's results. This release does not name the
- * feature for it, and ignores it.
+ * The verdict of a leader of 0.6.0 that a follower is contradicted. This release does not name the
+ * feature for it, and ignores it. The type has the name under which 0.6.0 shows it in flight
+ * records.
  */
 @InternalApi
 public record Outvoted(long term, long index, List<NodeId> majority) implements PeerMessage {

@@ -127,7 +127,7 @@ final class LeaderDuties {
   private void carryOutEffects() {
     Applying applying = subsystems.applying;
     if (effectIndex > 0
-        && !parts.replication.resultVote().isLeaderOutvoted()
+        && !parts.replication.resultVote().isLeaderContradicted()
         && !applying.isReplaying(applying.handedIndex())
         && parts.epoch.releasesEffects()) {
       node.carryOutEffects();

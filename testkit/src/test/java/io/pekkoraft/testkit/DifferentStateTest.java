@@ -87,7 +87,7 @@ class DifferentStateTest {
     cluster.every(Duration.ofMillis(1), () -> cluster.propose("b"));
     cluster.awaitApplied("a", 1024);
     cluster.await(
-        "the leader is outvoted",
+        "the leader is contradicted",
         Duration.ofMillis(300),
         () -> cluster.status("a").reason().contains("on which a majority agrees"));
     cluster.awaitLeaderAmong(cluster.others("a"));

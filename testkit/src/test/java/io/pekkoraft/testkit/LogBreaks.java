@@ -208,7 +208,7 @@ final class LogBreaks {
 
   private static void snapshots(Map<String, Consumer<BrokenGroup>> breaks) {
     breaks.put(
-        "an outvoted member gives its state to nobody",
+        "a contradicted member gives its state to nobody",
         g -> {
           g.follower.running().storeVerdict(new StoredVerdict(1, List.of(g.leader.id()), 1, 2));
           Bytes state = new Bytes(new byte[1]);

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests a "lossy" replicated state in simulated processes. Such a state changes when Jackson writes
  * it and reads it back. If the loss is in a transient field, which no check sees, a member that is
- * restored from a snapshot computes different results. A member is "outvoted" if a majority agrees
+ * restored from a snapshot computes different results. A member is "contradicted" if a majority agrees
  * on results that differ from its own.
  */
 @ExtendWith(QuietLog.class)
@@ -293,7 +293,7 @@ final class LossyStateTest {
         at, member -> member.read(new byte[1], ReadConsistency.local(), ThreeMembers.TIMEOUT));
   }
 
-  private static void assertOutvoted(ThreeMembers group, String at) {
+  private static void assertContradicted(ThreeMembers group, String at) {
     assertThat(leader(group)).isNotEqualTo(at);
     assertThat(readAt(group, at).toString()).contains("MemberFailed", "a majority agrees");
     assertThat(group.cluster.names())
@@ -303,7 +303,7 @@ final class LossyStateTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "pekko-raft.sleep.after = 1 ms"})
-  void an_outvoted_follower_neither_leads_nor_answers_reads(String config) {
+  void a_contradicted_follower_neither_leads_nor_answers_reads(String config) {
     try (ThreeMembers group = asInProduction(config)) {
       group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
@@ -314,7 +314,7 @@ final class LossyStateTest {
         long term = group.status(restored).term();
         transfer(group, restored);
         assertThat(group.status(restored).term()).isEqualTo(term);
-        assertOutvoted(group, restored);
+        assertContradicted(group, restored);
 
         String lost = leader(group);
         group.cluster.isolate(lost);
@@ -327,7 +327,7 @@ final class LossyStateTest {
   }
 
   @Test
-  void an_outvoted_leader_hands_over_its_leadership() {
+  void a_contradicted_leader_hands_over_its_leadership() {
     try (ThreeMembers group = asInProduction("")) {
       group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
@@ -335,13 +335,13 @@ final class LossyStateTest {
       ask(group, restored, new Serve());
       group.cluster.elapse(Duration.ofSeconds(1));
 
-      assertOutvoted(group, restored);
+      assertContradicted(group, restored);
       assertThat(ask(group, restored, new Serve())).isEqualTo("ann");
     }
   }
 
   @Test
-  void an_outvoted_member_with_the_longest_log_passes_the_log_on_and_returns_no_wrong_reply() {
+  void a_contradicted_member_with_the_longest_log_passes_the_log_on_and_returns_no_wrong_reply() {
     try (ThreeMembers group = asInProduction("")) {
       group.cluster.expectError(IllegalStateException.class);
       String restored = restoredFollower(group);
@@ -386,7 +386,7 @@ final class LossyStateTest {
       group.cluster.expectError(IllegalStateException.class);
       group.ask("a", member -> member.propose(new byte[] {1, 1, 2}, ThreeMembers.TIMEOUT));
       group.cluster.elapse(Duration.ofSeconds(1));
-      assertOutvoted(group, "c");
+      assertContradicted(group, "c");
 
       String leader = leader(group);
       group.ask("a", member -> member.propose(new byte[] {1, 2, 3}, ThreeMembers.TIMEOUT));

@@ -60,7 +60,7 @@ final class StalledLeader {
     boolean disk = stalls.diskHangs();
     StoppedApplying stopped = applying.stopped();
     if (!disk && stopped == null && !stalls.stateMachineHangs()) {
-      if (applying.isDamaged() || results.isLeaderOutvoted()) {
+      if (applying.isDamaged() || results.isLeaderContradicted()) {
         makeWayForRepair();
       } else {
         triedNanos = null;

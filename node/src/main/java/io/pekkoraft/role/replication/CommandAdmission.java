@@ -61,7 +61,7 @@ public final class CommandAdmission {
     if (stopped != null) {
       return new Outcome.MemberFailed(stopped.toString());
     }
-    if (replication.resultVote().isLeaderOutvoted()) {
+    if (replication.resultVote().isLeaderContradicted()) {
       return new Outcome.NoLeader("the leader has other results than the majority, and hands over");
     }
     RoleSettings settings = node.settings();

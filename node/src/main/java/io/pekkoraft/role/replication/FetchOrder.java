@@ -175,7 +175,7 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Lists the followers with a suitable snapshot, then this leader unless it is outvoted, and then
+   * Lists the followers with a suitable snapshot, then this leader unless it is contradicted, and then
    * the followers that would have to write one.
    */
   private List<Source> sources(List<Progress> others) {
@@ -185,7 +185,7 @@ final class FetchOrder implements SnapshotDelivery {
       from.add(new Source(other.follower, other.incarnation));
       have += other.snapshotIndex() >= last.index() ? 1 : 0;
     }
-    if (!replication.resultVote().isLeaderOutvoted()) {
+    if (!replication.resultVote().isLeaderContradicted()) {
       from.add(have, new Source(node.self(), node.identity().incarnation()));
     }
     return from;

@@ -74,7 +74,7 @@ public final class ResultVote {
     return !follower.results().differs() || isMajority(differingLike(follower.results()));
   }
 
-  public boolean isLeaderOutvoted() {
+  public boolean isLeaderContradicted() {
     return own.isContradicted();
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the snapshots that peers fetch from this member, in any role. Each snapshot and the log
- * after it are retained until the peer has caught up. An outvoted member serves none, and ends the
+ * after it are retained until the peer has caught up. A contradicted member serves none, and ends the
  * transfers that it has begun.
  */
 public final class ServedSnapshots {

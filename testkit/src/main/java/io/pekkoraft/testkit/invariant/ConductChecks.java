@@ -194,7 +194,7 @@ public final class ConductChecks {
         && node.state().configuration().isVoter(node.id())
         && !node.isOut()
         && !node.member().witness()
-        && !node.running().storage().hasVerdict() // an outvoted member lets the others go first
+        && !node.running().storage().hasVerdict() // a contradicted member lets the others go first
         && !simulation.network().copies().isCopied(node)) {
       long quiet = node.localNanos() - watched[node.index()].waitsSinceNanos;
       invariants.check(

@@ -237,7 +237,7 @@ public final class StateChecks {
             || (message instanceof InstallSnapshot install && install.bytes().length() > 0);
     invariants.check(
         !(hasState && node.running().storage().hasVerdict()),
-        "an outvoted member gives its state to nobody",
+        "a contradicted member gives its state to nobody",
         node,
         () -> "it sends " + message);
   }

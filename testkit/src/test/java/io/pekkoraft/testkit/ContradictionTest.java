@@ -26,12 +26,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member is <em>outvoted</em> when its state differs from the state on which a majority of the
+ * A member is <em>contradicted</em> when its state differs from the state on which a majority of the
  * voters agrees. Tests that only such a member is reported as not ready, and that no other member
  * copies its state.
  */
 @Tag("slow")
-class OutvotingTest {
+class ContradictionTest {
   private Cluster cluster =
       RaftTestKit.of(Machine::new).comparedBy(Machine.class, any -> 0).start();
   private final String a = cluster.members().get(0);
@@ -127,7 +127,7 @@ class OutvotingTest {
   }
 
   @Test
-  void a_member_with_the_correct_state_is_not_outvoted_when_the_repaired_leader_returns() {
+  void a_member_with_the_correct_state_is_not_contradicted_when_the_repaired_leader_returns() {
     lead(a);
     compareStates(1, 0, 0);
     assertThat(notReady()).containsExactly(a);
@@ -153,7 +153,7 @@ class OutvotingTest {
   }
 
   @Test
-  void an_outvoted_member_stays_out_when_the_others_come_to_differ_too() {
+  void a_contradicted_member_stays_out_when_the_others_come_to_differ_too() {
     lead(a);
     compareStates(0, 1, 0);
     assertThat(notReady()).containsExactly(b);
@@ -165,7 +165,7 @@ class OutvotingTest {
   }
 
   @Test
-  void a_lagging_member_does_not_fetch_the_state_of_an_outvoted_one() {
+  void a_lagging_member_does_not_fetch_the_state_of_a_contradicted_one() {
     lead(a);
     compareStates(0, 1, 0);
     cluster.isolate(c);
@@ -177,10 +177,10 @@ class OutvotingTest {
     assertThat(machine(c).state).isZero();
   }
 
-  /** The outvoted member wins the election because the newcomer lacks the last entries. */
+  /** The contradicted member wins the election because the newcomer lacks the last entries. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void an_outvoted_leader_turns_to_a_newcomer_if_its_majority_cannot_take_over(boolean oldOneLags) {
+  void a_contradicted_leader_turns_to_a_newcomer_if_its_majority_cannot_take_over(boolean oldOneLags) {
     lead(a);
     compareStates(0, 0, 1);
     String d = cluster.join();
