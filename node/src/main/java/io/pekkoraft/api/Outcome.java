@@ -194,7 +194,8 @@ public sealed interface Outcome {
     /** The request timed out before it could take effect. */
     TIMED_OUT,
     /**
-     * No answer arrived. This is the only cause that leaves open whether a command has taken effect.
+     * No answer arrived. This is the only cause that leaves open whether a command has taken
+     * effect.
      */
     UNANSWERED,
     /** The member cannot work; see {@link MemberFailed}. */

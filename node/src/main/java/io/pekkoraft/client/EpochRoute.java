@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Sends requests to a group without a session, for callers whose requests are idempotent. Each
- * request is bound to an epoch, and fails with {@link Cause#OTHER_EPOCH} if the route has moved
- * to another epoch. Thread-safe.
+ * request is bound to an epoch, and fails with {@link Cause#OTHER_EPOCH} if the route has moved to
+ * another epoch. Thread-safe.
  */
 public interface EpochRoute {
   /** Returns a route that sends all requests to one member. */

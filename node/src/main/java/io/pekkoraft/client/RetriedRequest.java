@@ -117,8 +117,7 @@ abstract class RetriedRequest<R> {
     if (failure instanceof Outcome.Indeterminate unknown && doubt == null) {
       doubt = unknown.reason();
     }
-    Duration pause =
-        policy.retries(failure.cause(), hasOtherMembers) ? pauseAfter(failure) : null;
+    Duration pause = policy.retries(failure.cause(), hasOtherMembers) ? pauseAfter(failure) : null;
     if (pause == null || leftNanos() <= pause.toNanos()) {
       giveUp();
     } else {

@@ -28,7 +28,8 @@ final class EnvelopeLayout extends Serializer<Envelope> {
     headers.write(output, envelope.header());
     PeerMessage message = envelope.message();
     kryo.writeClassAndObject(
-        output, message instanceof Resignation ? new ReadIndexReply(message.term(), 0, 0) : message);
+        output,
+        message instanceof Resignation ? new ReadIndexReply(message.term(), 0, 0) : message);
   }
 
   @Override

@@ -5,9 +5,9 @@ import io.pekkoraft.api.Outcome.Cause;
 import java.time.Duration;
 
 /**
- * Encodes the {@link Cause} of an outcome. The wire format has no field for it, so a fixed phrase in
- * the reason marks it, or a fixed delay. Members and clients of 0.6.0 send and expect these marks,
- * so they must never change.
+ * Encodes the {@link Cause} of an outcome. The wire format has no field for it, so a fixed phrase
+ * in the reason marks it, or a fixed delay. Members and clients of 0.6.0 send and expect these
+ * marks, so they must never change.
  *
  * <p>A reason that has its mark already is sent as it is. Any other gets the mark, or is replaced
  * if the mark is the whole reason.

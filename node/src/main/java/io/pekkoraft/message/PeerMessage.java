@@ -771,8 +771,8 @@ public sealed interface PeerMessage extends Carried
   }
 
   /**
-   * The messages that put an idle group to sleep and wake it. The subtypes are internal, and a later
-   * release may have more.
+   * The messages that put an idle group to sleep and wake it. The subtypes are internal, and a
+   * later release may have more.
    */
   sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp {
     @Override

@@ -24,7 +24,15 @@ class SnapshotOnDemandTest {
   private void ask(boolean withState) {
     node.deliver(
         new NodeCommand.TakeSnapshot(
-            withState, null, 0, 0, false, 0, begun -> {}, snapshot -> answers.add(snapshot.index()), answers::add));
+            withState,
+            null,
+            0,
+            0,
+            false,
+            0,
+            begun -> {},
+            snapshot -> answers.add(snapshot.index()),
+            answers::add));
   }
 
   /**

@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member is <em>contradicted</em> when its state differs from the state on which a majority of the
- * voters agrees. Tests that only such a member is reported as not ready, and that no other member
- * copies its state.
+ * A member is <em>contradicted</em> when its state differs from the state on which a majority of
+ * the voters agrees. Tests that only such a member is reported as not ready, and that no other
+ * member copies its state.
  */
 @Tag("slow")
 class ContradictionTest {
@@ -180,7 +180,8 @@ class ContradictionTest {
   /** The contradicted member wins the election because the newcomer lacks the last entries. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_contradicted_leader_turns_to_a_newcomer_if_its_majority_cannot_take_over(boolean oldOneLags) {
+  void a_contradicted_leader_turns_to_a_newcomer_if_its_majority_cannot_take_over(
+      boolean oldOneLags) {
     lead(a);
     compareStates(0, 0, 1);
     String d = cluster.join();

@@ -161,7 +161,15 @@ class LogBeforeStoreTest {
         .member(leader)
         .deliver(
             new NodeCommand.TakeSnapshot(
-                true, null, 0, 0, false, 0, begun -> {}, taken -> answers.add("taken"), answers::add));
+                true,
+                null,
+                0,
+                0,
+                false,
+                0,
+                begun -> {},
+                taken -> answers.add("taken"),
+                answers::add));
     return answers;
   }
 

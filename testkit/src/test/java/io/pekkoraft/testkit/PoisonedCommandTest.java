@@ -287,7 +287,9 @@ class PoisonedCommandTest {
   private void askForSnapshot(String member) {
     cluster
         .member(member)
-        .deliver(new NodeCommand.TakeSnapshot(false, null, 0, 0, false, 0, begun -> {}, taken -> {}, why -> {}));
+        .deliver(
+            new NodeCommand.TakeSnapshot(
+                false, null, 0, 0, false, 0, begun -> {}, taken -> {}, why -> {}));
   }
 
   /**

@@ -45,7 +45,9 @@ class SkipWithDatabaseTest {
   private void askForSnapshot(String member) {
     cluster
         .member(member)
-        .deliver(new NodeCommand.TakeSnapshot(false, null, 0, 0, false, 0, begun -> {}, taken -> {}, why -> {}));
+        .deliver(
+            new NodeCommand.TakeSnapshot(
+                false, null, 0, 0, false, 0, begun -> {}, taken -> {}, why -> {}));
   }
 
   private void crashAfterCommit(String member) {

@@ -360,7 +360,9 @@ class JoiningTest {
       assertThat(status(cluster, "d").reason())
           .startsWith("this member was removed from the group");
       Outcome refused = ask(cluster, "d", member -> member.propose(new byte[0], SOON));
-      assertThat(refused).isEqualTo(new Outcome.NoLeader(status(cluster, "d").reason(), Outcome.Cause.MEMBER_REMOVED));
+      assertThat(refused)
+          .isEqualTo(
+              new Outcome.NoLeader(status(cluster, "d").reason(), Outcome.Cause.MEMBER_REMOVED));
       assertThat(status(cluster, "d").removed()).isTrue();
       assertThat(status(cluster, "a").removed()).isFalse();
     }

@@ -42,8 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests a "lossy" replicated state in simulated processes. Such a state changes when Jackson writes
  * it and reads it back. If the loss is in a transient field, which no check sees, a member that is
- * restored from a snapshot computes different results. A member is "contradicted" if a majority agrees
- * on results that differ from its own.
+ * restored from a snapshot computes different results. A member is "contradicted" if a majority
+ * agrees on results that differ from its own.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")

@@ -154,8 +154,7 @@ public final class LeaderReads {
 
   @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean has(ClientRequest read) {
-    return rounds.hasAny(requester ->
-        requester instanceof LocalClient own && own.read() == read);
+    return rounds.hasAny(requester -> requester instanceof LocalClient own && own.read() == read);
   }
 
   public void forgetDone() {

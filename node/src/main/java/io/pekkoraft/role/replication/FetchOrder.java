@@ -175,8 +175,8 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Lists the followers with a suitable snapshot, then this leader unless it is contradicted, and then
-   * the followers that would have to write one.
+   * Lists the followers with a suitable snapshot, then this leader unless it is contradicted, and
+   * then the followers that would have to write one.
    */
   private List<Source> sources(List<Progress> others) {
     List<Source> from = new ArrayList<>();

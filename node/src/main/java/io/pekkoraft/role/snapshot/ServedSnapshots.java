@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the snapshots that peers fetch from this member, in any role. Each snapshot and the log
- * after it are retained until the peer has caught up. A contradicted member serves none, and ends the
- * transfers that it has begun.
+ * after it are retained until the peer has caught up. A contradicted member serves none, and ends
+ * the transfers that it has begun.
  */
 public final class ServedSnapshots {
 
