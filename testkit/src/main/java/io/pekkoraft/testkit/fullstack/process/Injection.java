@@ -5,7 +5,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -109,10 +108,7 @@ public final class Injection {
     RANDOM.forEach(name -> seed(name, random));
 
     Class<?> stage = copy(InjectedStage.class, scala);
-    byte[] edited =
-        ClassFile.read(scala, STAGE)
-            .insertSuperclass(CompletableFuture.class, stage.getName(), "create")
-            .bytes();
+    byte[] edited = ClassEdits.insertSuperclass(ClassEdits.read(scala, STAGE), stage, "create");
     new Trial(scala.getClassLoader()).verify(edited);
     if (define(STAGE, edited, scala).getSuperclass() != stage) {
       throw new IllegalStateException("this JVM had already used " + STAGE);
@@ -122,8 +118,11 @@ public final class Injection {
   private static void seed(String name, Class<?> random) {
     try {
       Class<?> outer = outerClass(name);
-      ClassFile file = ClassFile.read(outer, name);
-      define(name, file.rename(ThreadLocalRandom.class.getName(), random.getName()).bytes(), outer);
+      byte[] file = ClassEdits.read(outer, name);
+      define(
+          name,
+          ClassEdits.rename(file, ThreadLocalRandom.class.getName(), random.getName()),
+          outer);
     } catch (IOException | ReflectiveOperationException absent) {
       // This version of Pekko has no such class. A simulation runs without its seeded numbers.
     }
@@ -136,7 +135,8 @@ public final class Injection {
 
   private static Class<?> copy(Class<?> original, Class<?> neighbour)
       throws IOException, ReflectiveOperationException {
-    byte[] renamed = ClassFile.read(original, original.getName()).rename(ORIGINALS, COPIES).bytes();
+    byte[] renamed =
+        ClassEdits.rename(ClassEdits.read(original, original.getName()), ORIGINALS, COPIES);
     return define(original.getName().replace(ORIGINALS, COPIES), renamed, neighbour);
   }
 
