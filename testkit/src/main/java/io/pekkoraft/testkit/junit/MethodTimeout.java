@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.junit;
 
+import com.typesafe.config.ConfigFactory;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -12,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
@@ -30,17 +30,7 @@ import org.opentest4j.AssertionFailedError;
  */
 record MethodTimeout(Duration limit, BooleanSupplier separateThread) {
   private static final String SETTINGS = "junit.jupiter.execution.timeout.";
-  private static final Pattern DURATION = Pattern.compile("(\\d{1,18}) ?(\\D*)");
-  private static final Map<String, TimeUnit> UNITS =
-      Map.of(
-          "ns", TimeUnit.NANOSECONDS,
-          "μs", TimeUnit.MICROSECONDS,
-          "ms", TimeUnit.MILLISECONDS,
-          "", TimeUnit.SECONDS,
-          "s", TimeUnit.SECONDS,
-          "m", TimeUnit.MINUTES,
-          "h", TimeUnit.HOURS,
-          "d", TimeUnit.DAYS);
+  private static final Pattern DURATION = Pattern.compile("\\d{1,18} ?([nμm]?s|[mhd])?");
   private static final Pattern MESSAGE =
       Pattern.compile("(timed out after|execution exceeded timeout of) \\d+ ");
 
@@ -83,7 +73,9 @@ record MethodTimeout(Duration limit, BooleanSupplier separateThread) {
         .or(() ->
             Stream.of(kind + ".method.", family + ".method.", "")
                 .flatMap(prefix -> setting(context, prefix + "default").stream())
-                .flatMap(text -> duration(text).stream())
+                .filter(DURATION.asMatchPredicate())
+                .map(MethodTimeout::duration)
+                .filter(Duration::isPositive)
                 .findFirst()
                 .map(limit -> new MethodTimeout(limit, () -> separate)));
   }
@@ -94,11 +86,10 @@ record MethodTimeout(Duration limit, BooleanSupplier separateThread) {
         .map(value -> value.strip().toLowerCase(Locale.ROOT));
   }
 
-  private static Optional<Duration> duration(String text) {
-    Matcher parts = DURATION.matcher(text);
-    return Optional.ofNullable(parts.matches() ? UNITS.get(parts.group(2)) : null)
-        .map(unit -> Duration.ofNanos(unit.toNanos(Long.parseLong(parts.group(1)))))
-        .filter(limit -> !limit.isZero());
+  /** Unlike HOCON, JUnit writes "μs", and takes a bare number as seconds. */
+  static Duration duration(String text) {
+    String hocon = text.replace('μ', 'u').replaceFirst("\\d$", "$0s");
+    return ConfigFactory.parseMap(Map.of("limit", hocon)).getDuration("limit");
   }
 
   private static boolean isDebugged() {
