@@ -15,7 +15,7 @@
     <module>journal-first</module>
     <module>journal-last</module>
     <module>parent-as-bom</module>
-    <module>pekko-1.0</module>
+    <module>old-jdbc</module>
     <module>pekko-1.1</module>
   </modules>
 

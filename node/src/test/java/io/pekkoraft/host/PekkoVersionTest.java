@@ -29,8 +29,8 @@ class PekkoVersionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"2.0.0-M4", "2.1.0", "10.0.0"})
-  void a_later_major_version_is_refused(String version) {
+  @ValueSource(strings = {"1.0.3", "1.1.5", "2.0.0-M4", "2.1.0", "10.0.0"})
+  void a_version_before_1_2_and_a_later_major_version_are_refused(String version) {
     assertThatIllegalStateException()
         .isThrownBy(() -> PekkoVersion.warningFor(version))
         .withMessageContaining("cannot run on Pekko " + version);

@@ -31,7 +31,6 @@ import io.pekkoraft.cluster.directory.RestoreMark;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
-import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.host.Host;
 import io.pekkoraft.host.WriteGate;
@@ -164,7 +163,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
     boolean expectsFetches = FetchedBackups.interval(config).isPresent();
     ClassLoader loader = system.dynamicAccess().classLoader();
-    CoreLibraries.check(configuration.self() != null, DowningSettings.isEnabled(config), loader);
+    CoreLibraries.check(configuration.self() != null, loader);
     List<Function<ServiceContext, SystemService>> services =
         SystemServices.enabledProviders(system).stream()
             .map(provider -> provider.configure(config, configuration, loader))

@@ -91,32 +91,18 @@ class OtherLibrariesIT {
         .contains("journal: 1");
   }
 
-  @Test
-  void pekko_1_1_stores_events_but_is_reported_as_too_old_for_queries() throws IOException {
-    assertThat(shop(classPath("pekko-1.1")).with("journal").output())
-        .contains("A query of the replicated journal needs Pekko 1.2.0 or newer", "-1.1.5.jar")
-        .doesNotContain("needs Pekko 1.1.0")
-        .contains("journal: 1");
-  }
-
-  @Test
-  void pekko_1_0_stores_events_but_is_reported_as_too_old_for_durable_states() throws IOException {
-    assertThat(shop(classPath("pekko-1.0")).with("journal").output())
-        .contains("durable states needs Pekko 1.1.0 or newer", "-1.0.3.jar", "journal: 1");
-  }
-
-  @Test
-  void downing_refuses_to_start_with_pekko_1_0() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"application.conf", "downing.conf"})
+  void an_old_pekko_is_refused(String configuration) throws IOException {
     assertRefused(
-        shop(classPath("pekko-1.0"), "-Dconfig.resource=downing.conf").with("journal"),
-        "downing by the log needs Pekko 1.1.0 or newer",
-        "in pekko-remote_2.13-1.0.3.jar");
+        shop(classPath("pekko-1.1"), "-Dconfig.resource=" + configuration).with("journal"),
+        "cannot run on Pekko 1.1.5");
   }
 
   @Test
   void an_import_refuses_to_start_with_an_old_jdbc_plugin() throws IOException {
     assertRefused(
-        shop(classPath("pekko-1.0")).with("import"),
+        shop(classPath("old-jdbc")).with("import"),
         "needs pekko-persistence-jdbc 1.1.0 or newer",
         "in pekko-persistence-jdbc_2.13-1.0.0.jar");
   }

@@ -15,14 +15,6 @@ public final class CoreLibraries {
           "org.slf4j.spi.LoggingEventBuilder",
           null);
 
-  private static final Library PEKKO_FOR_DOWNING =
-      new Library(
-          "Pekko",
-          "1.1.0",
-          "org.apache.pekko.remote.FailureDetector",
-          "org.apache.pekko.remote.FailureDetectorWithAddress",
-          null);
-
   private static final Library NETTY =
       new Library(
           "Netty",
@@ -52,14 +44,11 @@ public final class CoreLibraries {
   /**
    * @throws io.pekkoraft.cluster.OperatorException if this process cannot work with a library
    */
-  public static void check(boolean isMember, boolean hasDowning, ClassLoader loader) {
+  public static void check(boolean isMember, ClassLoader loader) {
     if (isMember) {
       SLF4J.require("a member", loader);
     } else {
       SLF4J.recommend("Logging the failures of a client", loader);
-    }
-    if (hasDowning) {
-      PEKKO_FOR_DOWNING.require("downing by the log", loader);
     }
     NETTY.recommend("A direct connection to a host name", loader);
     warnOfMixedNetty(loader);

@@ -11,22 +11,6 @@ final class JournalLibraries {
       new Library(
           "org.rocksdb:rocksdbjni", "9.0.0", ROCKSDB_CLASS, ROCKSDB_CLASS, "enableFileDeletions");
 
-  private static final Library PEKKO_FOR_STATES =
-      new Library(
-          "Pekko",
-          "1.1.0",
-          "org.apache.pekko.persistence.Persistence",
-          "org.apache.pekko.persistence.state.exception.DeleteRevisionException",
-          null);
-
-  private static final Library PEKKO_FOR_QUERIES =
-      new Library(
-          "Pekko",
-          "1.2.0",
-          "org.apache.pekko.persistence.query.PersistenceQuery",
-          "org.apache.pekko.persistence.query.javadsl.CurrentLastSequenceNumberByPersistenceIdQuery",
-          null);
-
   private JournalLibraries() {}
 
   /**
@@ -37,8 +21,6 @@ final class JournalLibraries {
       requirePresence(loader);
       ROCKSDB.require("a member of the replicated journal", loader);
     }
-    PEKKO_FOR_STATES.recommend("The replicated journal's store of durable states", loader);
-    PEKKO_FOR_QUERIES.recommend("A query of the replicated journal", loader);
   }
 
   private static void requirePresence(ClassLoader loader) {

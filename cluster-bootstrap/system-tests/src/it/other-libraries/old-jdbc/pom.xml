@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Too old for downing, durable states, queries and imports. -->
+<!-- Has a JDBC plugin that is too old for imports. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -12,12 +12,8 @@
     <relativePath>../journal-last</relativePath>
   </parent>
 
-  <artifactId>pekko-1.0</artifactId>
+  <artifactId>old-jdbc</artifactId>
   <packaging>pom</packaging>
-
-  <properties>
-    <shop.pekko>1.0.3</shop.pekko>
-  </properties>
 
   <dependencies>
     <dependency>
