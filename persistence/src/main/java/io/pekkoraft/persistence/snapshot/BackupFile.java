@@ -16,6 +16,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -212,12 +213,7 @@ public final class BackupFile {
         return header;
       }
       MessageDigest digest = SnapshotFiles.sha256();
-      byte[] buffer = new byte[BUFFER];
-      long length = 0;
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        digest.update(buffer, 0, count);
-        length += count;
-      }
+      long length = in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
       if (length < header.length()) {
         throw new SnapshotDamagedException(
             "%s is cut off: it has %d of %d bytes".formatted(name, length, header.length()));

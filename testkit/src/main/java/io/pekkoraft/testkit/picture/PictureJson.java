@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.picture;
 
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -87,10 +88,7 @@ final class PictureJson {
       if (plain || (c > 160 && Character.isLetterOrDigit(c))) {
         out.append(c);
       } else {
-        out.append("\\u").append(Character.forDigit(c >> 12, 16));
-        out.append(Character.forDigit(c >> 8 & 15, 16));
-        out.append(Character.forDigit(c >> 4 & 15, 16));
-        out.append(Character.forDigit(c & 15, 16));
+        out.append("\\u").append(HexFormat.of().toHexDigits(c));
       }
     }
     out.append('"');

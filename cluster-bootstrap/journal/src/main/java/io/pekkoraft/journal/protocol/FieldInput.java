@@ -2,6 +2,7 @@ package io.pekkoraft.journal.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,12 +34,7 @@ public final class FieldInput {
   }
 
   public long getLong() {
-    int start = take(Long.BYTES);
-    long value = 0;
-    for (int i = start; i < position; i++) {
-      value = (value << 8) | (bytes[i] & 0xff);
-    }
-    return value;
+    return ByteBuffer.wrap(bytes).getLong(take(Long.BYTES));
   }
 
   public int getVarint() {
