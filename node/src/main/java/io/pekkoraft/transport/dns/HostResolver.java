@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Netty's DNS resolver is not used, because it would add two modules whose versions must match
  * an application's own Netty. It would also need an event loop, and the JVM's resolver would still
- * be needed as a fallback.
+ * be needed as a fallback. And unlike the system's resolver, it ignores the search domains if
+ * resolv.conf has {@code ndots:0}, as in Docker's networks.
  */
 public final class HostResolver {
   private final File hosts;
