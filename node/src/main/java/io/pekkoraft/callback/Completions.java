@@ -2,6 +2,7 @@ package io.pekkoraft.callback;
 
 import com.typesafe.config.Config;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -40,6 +41,12 @@ public final class Completions implements Extension {
   /** Returns the actor system's instance. Look it up once, not for each request. */
   public static Completions of(ActorSystem<?> system) {
     return ID.apply(system);
+  }
+
+  /** Returns why a stage has failed, without the wrappers that dependent stages add. */
+  public static Throwable cause(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause(cause) : failure;
   }
 
   /**

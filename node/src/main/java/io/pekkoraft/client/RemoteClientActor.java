@@ -5,6 +5,7 @@ import static io.pekkoraft.client.RemoteMember.POLLS_UNTIL_LOST;
 import static io.pekkoraft.client.RemoteMember.POLLS_UNTIL_SUSPECTED;
 
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.ClientMessage.Outcomes;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -283,8 +283,7 @@ final class RemoteClientActor {
   }
 
   private Behavior<Object> onLookupFailed(LookupFailed failed) {
-    Throwable cause = failed.cause();
-    String why = String.valueOf(cause instanceof CompletionException ? cause.getCause() : cause);
+    String why = Completions.cause(failed.cause()).toString();
     LOG.debug("{}: no members are found: {}", group.name(), why);
     group.lookupFailed(why);
     return Behaviors.same();

@@ -1,5 +1,6 @@
 package io.pekkoraft.machine;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.machine.EffectTable.Waiting;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.InternalRequest;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -104,10 +104,7 @@ final class EffectRunner {
     inTurn.remove(attempt);
     overtaking.remove(attempt);
     troubleNanos = nowNanos;
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Completions.cause(failure);
     int before = waiting.failures;
     waiting.failures = before + 1;
     waiting.lastFailure = cause.getClass().getName();

@@ -6,9 +6,9 @@ import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.callback.Completions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -171,7 +171,7 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
   }
 
   private RaftRequestException asFailure(ReplicatedRef<S> ref, Throwable thrown) {
-    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    Throwable cause = Completions.cause(thrown);
     if (cause instanceof RaftRequestException failure) {
       return failure;
     }

@@ -159,7 +159,7 @@ public final class DistantMember {
    */
   private String timeoutMessage(
       String group, @Nullable RemoteAnswer answer, @Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Completions.cause(failure);
     if (cause instanceof TimeoutException) {
       return String.valueOf(cause.getMessage());
     }

@@ -1,6 +1,6 @@
 package io.pekkoraft.lease;
 
-import java.util.concurrent.CompletionException;
+import io.pekkoraft.callback.Completions;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
@@ -26,7 +26,7 @@ final class LeaseFailures {
     if (failure == null) {
       return timedOut(what);
     }
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Completions.cause(failure);
     LeaseException unknown = new LeaseException(about(what + ": " + cause));
     unknown.initCause(cause);
     return unknown;

@@ -1,6 +1,7 @@
 package io.pekkoraft.structures;
 
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.WatchException.Reason;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -138,10 +138,7 @@ final class UpdateCursor<V> {
               if (failure == null) {
                 element.complete(Optional.of(Pair.create(state, updates)));
               } else { // unwrapped, so that recover(WatchException.class, ...) matches
-                element.completeExceptionally(
-                    failure instanceof CompletionException
-                        ? Objects.requireNonNullElse(failure.getCause(), failure)
-                        : failure);
+                element.completeExceptionally(Completions.cause(failure));
               }
             });
     return element;

@@ -1,7 +1,7 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.journal.JournalQueryException;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.product.JournalHistory.Stored;
 import java.util.Optional;
 import org.apache.pekko.persistence.query.Offset;
@@ -26,7 +26,7 @@ record FormerOffset(Run run, int era, Offset offset, Stored origin) {
         failure -> {
           if (failure.isEmpty()) {
             judge(process, asked, false);
-          } else if (ScalaFutures.cause(failure.get()) instanceof JournalQueryException refusal
+          } else if (Completions.cause(failure.get()) instanceof JournalQueryException refusal
               && refusal.lastKeptOffset().isPresent()) {
             judge(process, asked, true);
           }

@@ -1,11 +1,11 @@
 package io.pekkoraft.testkit.search;
 
+import io.pekkoraft.callback.Completions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,10 +92,8 @@ final class RequestLines {
   }
 
   private static String words(@Nullable Object result) {
-    if (result instanceof CompletionException wrapper && wrapper.getCause() != null) {
-      return words(wrapper.getCause());
-    }
-    if (result instanceof Throwable failure) {
+    if (result instanceof Throwable thrown) {
+      Throwable failure = Completions.cause(thrown);
       return failure instanceof Story.NotDone
           ? String.valueOf(failure.getMessage())
           : failure.getClass().getSimpleName() + ": " + failure.getMessage();

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.backup;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.backup.BackupSurvey.Holder;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
@@ -138,7 +139,7 @@ final class BackupRun {
       Begun backup, long offset, int length, int attempts) {
     return ask(Step.READ, backup.source(), backup.attempt(), offset, length, READ_TIMEOUT)
         .exceptionallyCompose(failure ->
-            attempts > 1 && Steps.cause(failure) instanceof TimeoutException
+            attempts > 1 && Completions.cause(failure) instanceof TimeoutException
                 ? read(backup, offset, length, attempts - 1)
                 : CompletableFuture.failedFuture(failure));
   }

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.backup;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.time.Deadlines;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -78,17 +79,12 @@ final class Steps {
     return CompletableFuture.failedFuture(new IOException(why));
   }
 
-  static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause(cause) : failure;
-  }
-
   /**
    * Describes a failure. For a file error, the text includes the exception's type, because the
    * exception's message may be only a path.
    */
   static String text(Throwable failure) {
-    Throwable cause = cause(failure);
+    Throwable cause = Completions.cause(failure);
     String message = cause.getMessage();
     return message == null || message.isEmpty() || cause instanceof FileSystemException
         ? cause.toString()

@@ -1,9 +1,9 @@
 package io.pekkoraft.journal.migration;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import io.pekkoraft.journal.protocol.MigrationOperation;
@@ -82,7 +82,7 @@ final class PartitionLocks {
   }
 
   private static boolean isConflict(Throwable failure) {
-    return ScalaFutures.cause(failure) instanceof JournalRequestException refusal
+    return Completions.cause(failure) instanceof JournalRequestException refusal
         && refusal.reason() == JournalRequestException.Reason.CONFLICT;
   }
 }

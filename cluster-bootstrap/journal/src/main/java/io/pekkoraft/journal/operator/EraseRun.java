@@ -4,11 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.journal.admin.JournalAdminException;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.client.JournalRequestException;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.PageQuery;
@@ -173,7 +173,7 @@ final class EraseRun {
   }
 
   private static boolean isFenced(Throwable failure) {
-    return ScalaFutures.cause(failure) instanceof JournalRequestException refused
+    return Completions.cause(failure) instanceof JournalRequestException refused
         && refused.reason() == JournalRequestException.Reason.FENCED;
   }
 

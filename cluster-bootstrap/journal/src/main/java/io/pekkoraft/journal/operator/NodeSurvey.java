@@ -1,8 +1,8 @@
 package io.pekkoraft.journal.operator;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.SystemGroup;
 import io.pekkoraft.cluster.address.ClusterAddresses;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,7 +83,7 @@ final class NodeSurvey {
 
   private FieldTree noteMissing(String process, Throwable failure) {
     missing.add(process);
-    if (!(ScalaFutures.cause(failure).getCause() instanceof TimeoutException)) {
+    if (!(Completions.cause(failure).getCause() instanceof TimeoutException)) {
       errors.put(process, OperatorEndpoint.describe(failure));
     }
     return FieldTree.EMPTY;

@@ -3,11 +3,11 @@ package io.pekkoraft.journal.operator;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.journal.admin.JournalAdminException;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.operator.OperatorMessage.Kind;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
@@ -116,7 +116,7 @@ public final class OperatorEndpoint implements Extension {
   }
 
   private static JournalAdminException explained(Throwable failure, FieldTree request) {
-    Throwable cause = ScalaFutures.cause(failure);
+    Throwable cause = Completions.cause(failure);
     if (cause instanceof JournalAdminException known) {
       return known;
     }
@@ -129,7 +129,7 @@ public final class OperatorEndpoint implements Extension {
   }
 
   static String describe(Throwable failure) {
-    Throwable cause = ScalaFutures.cause(failure);
+    Throwable cause = Completions.cause(failure);
     // The message of an Error, such as the name of a missing method, says little without its type.
     return cause instanceof Error
         ? cause.toString()

@@ -3,8 +3,8 @@ package io.pekkoraft.journal.operator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -82,7 +82,7 @@ final class ValueText {
                 .with(
                     "problem",
                     "The serializer %d cannot read it: %s"
-                        .formatted(value.serializerId(), brief(ScalaFutures.cause(failure)))));
+                        .formatted(value.serializerId(), brief(Completions.cause(failure)))));
   }
 
   private static String textOf(Object object) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.plugin;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
@@ -136,7 +137,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
               if (failure == null) {
                 replies.written(asked, rejections);
               } else {
-                replies.failed(asked, ScalaFutures.cause(failure));
+                replies.failed(asked, Completions.cause(failure));
               }
             });
   }
@@ -226,7 +227,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
       if (accepted.events().stream().anyMatch(CompletableFuture::isCompletedExceptionally)) {
         failing.note(write.persistenceId());
       }
-      Throwable cause = ScalaFutures.cause(thrown);
+      Throwable cause = Completions.cause(thrown);
       if (cause instanceof JournalRequestException late
           && late.reason() == JournalRequestException.Reason.UNAVAILABLE) {
         throw late; // a serializer's timeout is a failure, not a rejection

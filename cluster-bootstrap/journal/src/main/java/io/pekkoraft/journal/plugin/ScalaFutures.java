@@ -1,6 +1,6 @@
 package io.pekkoraft.journal.plugin;
 
-import java.util.concurrent.CompletionException;
+import io.pekkoraft.callback.Completions;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.dispatch.Futures;
 import scala.concurrent.Future;
@@ -18,14 +18,9 @@ public final class ScalaFutures {
           if (failure == null) {
             promise.success(value);
           } else {
-            promise.failure(cause(failure));
+            promise.failure(Completions.cause(failure));
           }
         });
     return promise.future();
-  }
-
-  public static Throwable cause(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 }

@@ -66,7 +66,7 @@ final class StateRequests<A> {
         .handleAsync(
             (found, failure) -> {
               if (failure != null) {
-                throw new CompletionException(ScalaFutures.cause(failure));
+                throw new CompletionException(Completions.cause(failure));
               }
               return found.map(this::convert).orElseGet(() -> withoutValue(0));
             },
@@ -102,7 +102,7 @@ final class StateRequests<A> {
             ? client.deleteState(id, revision + 1)
             : client.upsertState(id, revision + 1, value, state.tag());
     return stored
-        .handle((done, failure) -> failure == null || isConflict(ScalaFutures.cause(failure)))
+        .handle((done, failure) -> failure == null || isConflict(Completions.cause(failure)))
         .thenCompose(isReplaced -> {
           if (!isReplaced) {
             return CompletableFuture.completedFuture(Optional.of(state)); // the read still succeeds
@@ -215,7 +215,7 @@ final class StateRequests<A> {
     return send(id, revision, client)
         .handle((done, failure) -> {
           if (failure != null
-              && ScalaFutures.cause(failure) instanceof JournalRequestException late
+              && Completions.cause(failure) instanceof JournalRequestException late
               && (late.reason() == Reason.UNAVAILABLE || late.reason() == Reason.OVERLOADED)) {
             repeat(id, revision);
             throw new JournalRequestException(
@@ -271,7 +271,7 @@ final class StateRequests<A> {
     } else if (revision != ANY_REVISION) {
       failedDeletions.add(id, revision);
     }
-    Throwable cause = ScalaFutures.cause(failure);
+    Throwable cause = Completions.cause(failure);
     LOG.warn(
         "The deletion of the durable state '{}' failed: {}", Printable.of(id), cause.toString());
     throw new CompletionException(

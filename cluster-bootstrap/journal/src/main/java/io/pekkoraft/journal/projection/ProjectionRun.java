@@ -2,10 +2,10 @@ package io.pekkoraft.journal.projection;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.group.ProjectionProgress;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
 import io.pekkoraft.journal.protocol.PausedOffset;
 import io.pekkoraft.log.Printable;
@@ -207,7 +207,7 @@ final class ProjectionRun<O, E> {
   }
 
   private void recordFailure(Throwable failure) {
-    firstFailure.compareAndSet(null, ScalaFutures.cause(failure));
+    firstFailure.compareAndSet(null, Completions.cause(failure));
   }
 
   private static <T> CompletionStage<T> call(Callable<CompletionStage<T>> userCode) {

@@ -1,8 +1,8 @@
 package io.pekkoraft.journal.query;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.plugin.Payloads;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.ItemPosition;
 import io.pekkoraft.journal.protocol.StampedEvent;
@@ -73,7 +73,7 @@ final class EventDecoder {
       throw QueryFailures.unreadable(
           decoded.query(),
           new ItemPosition(id, event.sequenceNr(), stored.stamp(), event.timestamp()),
-          ScalaFutures.cause(thrown));
+          Completions.cause(thrown));
     }
     int count = adapted.size();
     long after = Stamps.offsetOf(stored.stamp());

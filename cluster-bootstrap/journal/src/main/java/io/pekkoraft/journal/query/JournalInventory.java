@@ -2,10 +2,10 @@ package io.pekkoraft.journal.query;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.client.JournalRequestException;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.FieldOutput;
 import io.pekkoraft.journal.protocol.IdSize;
@@ -103,7 +103,7 @@ public final class JournalInventory {
             })
         .mapError(
             RuntimeException.class,
-            failure -> QueryFailures.of("the persistence ids", ScalaFutures.cause(failure)));
+            failure -> QueryFailures.of("the persistence ids", Completions.cause(failure)));
   }
 
   /**

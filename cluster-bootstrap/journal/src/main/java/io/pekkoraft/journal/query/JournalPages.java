@@ -1,8 +1,8 @@
 package io.pekkoraft.journal.query;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.StampSelection;
 import java.util.List;
@@ -76,7 +76,7 @@ final class JournalPages {
                 failure == null
                     ? CompletableFuture.completedFuture(answer)
                     : CompletableFuture.<T>failedFuture(
-                        QueryFailures.of(name, ScalaFutures.cause(failure))),
+                        QueryFailures.of(name, Completions.cause(failure))),
             executor)
         .thenCompose(result -> result);
   }

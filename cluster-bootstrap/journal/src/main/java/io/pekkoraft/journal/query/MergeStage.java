@@ -1,9 +1,9 @@
 package io.pekkoraft.journal.query;
 
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.log.Printable;
 import java.util.ArrayList;
@@ -275,7 +275,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
           onResult.run();
           proceed();
         } else {
-          onFailure(ScalaFutures.cause(failure));
+          onFailure(Completions.cause(failure));
         }
       }
 

@@ -1,8 +1,8 @@
 package io.pekkoraft.journal.query;
 
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.journal.client.JournalClient;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.log.Printable;
 import java.time.Duration;
@@ -174,7 +174,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
     }
 
     private void onFailure(Throwable failure) {
-      Throwable cause = ScalaFutures.cause(failure);
+      Throwable cause = Completions.cause(failure);
       if (!QueryFailures.isTemporary(cause, hasAnswer)) {
         failStage(QueryFailures.of(query.name(), cause));
         return;

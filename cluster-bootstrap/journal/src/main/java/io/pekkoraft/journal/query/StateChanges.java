@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.query;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.ItemPosition;
 import io.pekkoraft.journal.protocol.OffsetGap;
@@ -115,7 +115,7 @@ final class StateChanges {
       throw QueryFailures.unreadable(
           query,
           new ItemPosition(id, state.revision(), state.stamp(), state.timestamp()),
-          ScalaFutures.cause(failure));
+          Completions.cause(failure));
     }
     Offset offset = Offset.sequence(Stamps.offsetOf(state.stamp()));
     return state.value() == null

@@ -2,6 +2,7 @@ package io.pekkoraft.journal.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftReadJournal;
@@ -10,7 +11,6 @@ import io.pekkoraft.journal.admin.JournalAdminException;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
-import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.SerializedValue;
@@ -103,7 +103,7 @@ final class QueryCluster implements AutoCloseable {
                 (result, thrown) ->
                     Objects.requireNonNullElse(thrown, new AssertionError("it has succeeded")),
                 Runnable::run));
-    return ScalaFutures.cause(failure);
+    return Completions.cause(failure);
   }
 
   <T> T admin(String at, Function<JournalAdmin, CompletionStage<T>> request) {
