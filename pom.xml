@@ -884,10 +884,6 @@
                   <exclude>io.pekkoraft.api.Leadership#Leadership(long,long,boolean,long,long)</exclude>
                   <exclude>io.pekkoraft.api.RaftStatus#RaftStatus(io.pekkoraft.log.GroupIdentity,io.pekkoraft.log.NodeId,io.pekkoraft.api.RaftStatus$Role,long,io.pekkoraft.log.NodeId,long,long,long,long,long,long,io.pekkoraft.log.Configuration,java.lang.String,io.pekkoraft.api.StoppedApplying,java.util.List,java.lang.String,boolean,java.time.Duration,int)</exclude>
                   <exclude>io.pekkoraft.cluster.PekkoRaft#PekkoRaft()</exclude>
-                  <exclude>io.pekkoraft.log.HardState#HardState(long,io.pekkoraft.log.NodeId,long,boolean)</exclude>
-                  <exclude>io.pekkoraft.message.NodeCommand$Applied</exclude>
-                  <exclude>io.pekkoraft.message.NodeCommand$TakeSnapshot</exclude>
-                  <exclude>io.pekkoraft.message.NodeCommand$Visitor</exclude>
                   <exclude>io.pekkoraft.message.PeerMessage$Heartbeat#PeerMessage$Heartbeat(long,long,long,long,long,long,long,java.util.List,long)</exclude>
                   <exclude>io.pekkoraft.message.PeerMessage$Visitor</exclude>
                   <exclude>io.pekkoraft.role.SnapshotSettings#SnapshotSettings(java.lang.Long,java.time.Duration,int)</exclude>
@@ -896,6 +892,32 @@
                   <exclude>io.pekkoraft.testkit.Asked*</exclude>
                   <exclude>io.pekkoraft.testkit.NodeUnderTest*</exclude>
                   <exclude>io.pekkoraft.testkit.lease</exclude>
+                  <!-- These are internal now. -->
+                  <exclude>io.pekkoraft.cluster.PekkoRaft#session()</exclude>
+                  <exclude>io.pekkoraft.coordination.Ping</exclude>
+                  <exclude>io.pekkoraft.coordination.SessionId</exclude>
+                  <exclude>io.pekkoraft.log.HardState</exclude>
+                  <exclude>io.pekkoraft.log.JournalEvent</exclude>
+                  <exclude>io.pekkoraft.log.JournalEvent$*</exclude>
+                  <exclude>io.pekkoraft.log.MemberStart</exclude>
+                  <exclude>io.pekkoraft.message.ClientRequest</exclude>
+                  <exclude>io.pekkoraft.message.Header</exclude>
+                  <exclude>io.pekkoraft.message.NodeCommand</exclude>
+                  <exclude>io.pekkoraft.message.NodeCommand$*</exclude>
+                  <exclude>io.pekkoraft.node.NodeObservers</exclude>
+                  <exclude>io.pekkoraft.persistence.file.Storage</exclude>
+                  <exclude>io.pekkoraft.persistence.file.StorageFile</exclude>
+                  <exclude>io.pekkoraft.role.CommandTimes</exclude>
+                  <exclude>io.pekkoraft.role.NodeObserver</exclude>
+                  <exclude>io.pekkoraft.role.SnapshotWay</exclude>
+                  <exclude>io.pekkoraft.session.Session</exclude>
+                  <exclude>io.pekkoraft.session.Session$*</exclude>
+                  <exclude>io.pekkoraft.state.NodeState</exclude>
+                  <exclude>io.pekkoraft.state.RaftLog</exclude>
+                  <exclude>io.pekkoraft.testkit.picture.Page</exclude>
+                  <exclude>io.pekkoraft.testkit.picture.Recorder</exclude>
+                  <exclude>io.pekkoraft.testkit.picture.Recording</exclude>
+                  <exclude>io.pekkoraft.testkit.picture.Recording$*</exclude>
                 </excludes>
                 <overrideCompatibilityChangeParameters>
                   <!-- Said of every new class below a new interface. What is added to an offered interface is said of that one. -->

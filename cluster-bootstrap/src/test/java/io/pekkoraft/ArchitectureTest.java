@@ -117,7 +117,7 @@ final class ArchitectureTest {
           "host",
           "spread",
           "node",
-          "api", // public API types are exempt, so this layer holds only their helpers
+          "api",
           "values",
           "client",
           "observe",
@@ -154,12 +154,69 @@ final class ArchitectureTest {
           "annotation");
 
   /**
-   * The public API types, with their nested types and their superclasses, which are part of their
-   * signatures. They cannot move to another package, so references to and from them are exempt from
-   * the rules on cycles and layers.
+   * The types that lower layers may refer to. Users know them by their packages, so they cannot
+   * move down. References to them are exempt from the rules on cycles and layers.
    */
-  private static final DescribedPredicate<JavaClass> PUBLIC_API =
-      describe("public API types", type -> isPublicApiOrItsSuperclass(outermost(type)));
+  private static final Set<String> USED_FROM_BELOW =
+      Set.of(
+          // What a state machine implements and gets.
+          "api.CapturedFiles",
+          "api.CapturedState",
+          "api.Codec",
+          "api.CommandContext",
+          "api.DurableState",
+          "api.Effect",
+          "api.FileBackedState",
+          "api.PreparedCommit",
+          "api.StateMachine",
+          // What clients implement, take and return.
+          "api.MembershipOutcome",
+          "api.Outcome",
+          "api.RaftClient",
+          "api.RaftGroup",
+          "api.RaftRequestException",
+          "api.RaftSession",
+          "api.ReadConsistency",
+          "api.ReadOutcome",
+          "api.TransferOutcome",
+          // What a member reports.
+          "api.Explanation",
+          "api.Leadership",
+          "api.MemberProgress",
+          "api.RaftHealth",
+          "api.RaftStatus",
+          "api.StoppedApplying",
+          "api.WaitingEffects",
+          // The settings of the roles.
+          "role.NodeSettings",
+          "role.SnapshotSettings",
+          // The extension's handle and exception, which its parts implement and throw.
+          "cluster.OperatorException",
+          "cluster.RaftMember",
+          // The entry points and exceptions of the journal.
+          "journal.JournalMigration",
+          "journal.JournalQueryException",
+          "journal.RaftReadJournal",
+          "journal.admin.JournalAdmin",
+          "journal.admin.JournalAdminException",
+          "journal.scaladsl.RaftReadJournal",
+          // The handles of the test kit, which its engine fills.
+          "testkit.Cluster",
+          "testkit.Counters",
+          "testkit.Determinism",
+          "testkit.InvariantViolation",
+          "testkit.MembersOperation",
+          "testkit.Operation",
+          "testkit.OperatorRequest",
+          "testkit.TransferOperation",
+          "testkit.fullstack.Disk",
+          "testkit.fullstack.Flight",
+          "testkit.fullstack.Machine",
+          "testkit.fullstack.Network",
+          "testkit.fullstack.VirtualWorld");
+
+  private static final DescribedPredicate<JavaClass> EXCEPTIONS =
+      describe("types that are used from below", type -> USED_FROM_BELOW.contains(nameOf(type)));
 
   /**
    * Pekko's types. Annotations and marker interfaces are left out, because they have no behaviour.
@@ -219,25 +276,32 @@ final class ArchitectureTest {
           .matching(ROOT + "(**)")
           .should()
           .beFreeOfCycles()
-          .ignoreDependency(PUBLIC_API, alwaysTrue())
-          .ignoreDependency(alwaysTrue(), PUBLIC_API);
+          .ignoreDependency(alwaysTrue(), EXCEPTIONS);
 
   @ArchTest
   static void a_package_uses_only_the_layers_below_it(JavaClasses classes) {
     Set<String> upwards = new TreeSet<>();
+    Set<String> unused = new TreeSet<>(USED_FROM_BELOW);
     for (JavaClass origin : classes.that(not(resideInAPackage(TESTKIT)))) {
       int layer = layerOf(origin.getPackageName());
       for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
         JavaClass target = dependency.getTargetClass().getBaseComponentType();
-        boolean exempt = PUBLIC_API.test(origin) || PUBLIC_API.test(target);
-        if (!exempt
-            && target.getName().startsWith(ROOT)
-            && layerOf(target.getPackageName()) < layer) {
-          upwards.add(origin.getName() + " uses " + target.getName());
+        if (target.getName().startsWith(ROOT) && layerOf(target.getPackageName()) < layer) {
+          unused.remove(nameOf(target));
+          if (!EXCEPTIONS.test(target)) {
+            upwards.add(origin.getName() + " uses " + target.getName());
+          }
         }
       }
     }
     assertThat(upwards).isEmpty();
+    // Only the rule on cycles needs the exceptions inside these packages.
+    unused.removeIf(name -> name.startsWith("testkit.") || name.startsWith("cluster."));
+    assertThat(unused).as("the exceptions that are no longer needed").isEmpty();
+  }
+
+  private static String nameOf(JavaClass type) {
+    return outermost(type).getName().replace(ROOT, "");
   }
 
   private static int layerOf(String packageName) {
@@ -304,7 +368,10 @@ final class ArchitectureTest {
           .resideInAPackage("io.pekkoraft.testkit")
           .and()
           .doNotHaveSimpleName("package-info")
-          .should(be(PUBLIC_API));
+          .should(
+              be(
+                  describe(
+                      "public API types", type -> isPublicApiOrItsSuperclass(outermost(type)))));
 
   @ArchTest
   static void no_two_internal_classes_have_the_same_name(JavaClasses classes) {

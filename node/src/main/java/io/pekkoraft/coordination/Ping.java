@@ -1,6 +1,6 @@
 package io.pekkoraft.coordination;
 
-import io.pekkoraft.annotation.StableApi;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param wishes the session's requests and status, or null if the leader has acknowledged this
  *     revision
  */
-@StableApi
+@InternalApi
 public record Ping(SessionId session, long sentNanos, long revision, @Nullable Wishes wishes)
     implements CoordinationMessage {}

@@ -1,6 +1,6 @@
 package io.pekkoraft.coordination;
 
-import io.pekkoraft.annotation.StableApi;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Identifies one run of a process that may hold singletons and leases. After a restart, the process
@@ -9,7 +9,7 @@ import io.pekkoraft.annotation.StableApi;
  * @param name the address of the process, in the form {@code pekko://system@host:port}
  * @param life the boot id, which is drawn at random when the process starts and is never 0
  */
-@StableApi
+@InternalApi
 public record SessionId(String name, long life) implements Comparable<SessionId> {
   public SessionId {
     if (name.isEmpty() || life == 0) {

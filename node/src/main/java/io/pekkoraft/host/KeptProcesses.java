@@ -3,7 +3,7 @@ package io.pekkoraft.host;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.transport.AddressBook;
 import java.util.Collection;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,7 +3,7 @@ package io.pekkoraft.host;
 import io.pekkoraft.machine.GroupPolicy.LeaderChoice;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.spread.LeaderSpreader;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;

@@ -1,10 +1,8 @@
 package io.pekkoraft.message;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.log.LogEntry;
-import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Those have result types of their own. Any request can be refused with an {@link Outcome}, so code
  * that only holds or refuses requests need not tell them apart.
  */
-@StableApi
-@DoNotInherit
+@InternalApi
 public interface ClientRequest {
 
   /** Returns the bytes of the command or the query. The array is shared, not copied. */
@@ -85,13 +82,11 @@ public interface ClientRequest {
    * instanceof} on a hot path, because on JDK 17 it is slow to test one object against several
    * interfaces (JDK-8180450).
    */
-  @InternalApi
   default @Nullable ReadRequest asRead() {
     return null;
   }
 
   /** Returns this request as a membership change, or null if it is not one. */
-  @InternalApi
   default @Nullable MembershipRequest asMembershipChange() {
     return null;
   }

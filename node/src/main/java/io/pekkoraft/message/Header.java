@@ -1,8 +1,8 @@
 package io.pekkoraft.message;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Names the sender and the receiver of a message. The receiver checks the header before it trusts
@@ -22,7 +22,7 @@ import io.pekkoraft.log.NodeId;
  * @param features one bit for each {@link Feature} that the sender supports, including features
  *     that the receiver's release does not know
  */
-@StableApi
+@InternalApi
 public record Header(
     GroupIdentity group,
     NodeId from,

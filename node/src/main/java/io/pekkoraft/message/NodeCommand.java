@@ -1,6 +1,5 @@
 package io.pekkoraft.message;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
@@ -14,7 +13,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.DeadLetterSuppression;
-import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Any message that a member's actor can receive: a message from a peer, a timeout, a reply from one
  * of the member's own helpers, or a client request.
  */
-@StableApi
-@DoNotInherit
+@InternalApi
 public sealed interface NodeCommand extends DeadLetterSuppression {
 
   <R> R accept(Visitor<R> visitor);
@@ -66,12 +63,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     R onTakeSnapshot(TakeSnapshot take);
 
-    @InternalApi
     R onHoldWrites(HoldWrites hold);
 
     R onGetStatus(GetStatus get);
 
-    @InternalApi
     R onGetFitFollowers(GetFitFollowers get);
 
     R onExplain(Explain asked);
@@ -250,7 +245,6 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *
    * @param lastIndex receives the leader's last index, or 0 if the member does not lead
    */
-  @InternalApi
   record HoldWrites(long id, boolean begins, LongConsumer lastIndex) implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -456,7 +450,6 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *
    * @param replyTo called in the member's actor. It must not block
    */
-  @InternalApi
   record GetFitFollowers(Consumer<Map<NodeId, Long>> replyTo) implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {

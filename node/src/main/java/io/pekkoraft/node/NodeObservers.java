@@ -1,11 +1,10 @@
 package io.pekkoraft.node;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.Guarded;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.transport.AddressBook;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +38,7 @@ import org.apache.pekko.annotation.InternalApi;
  *     BootstrapSetup.create(config).and(new NodeObservers((identity, self) -> observer)));
  * }</pre>
  */
-@StableApi
+@InternalApi
 public final class NodeObservers extends Setup {
   private final BiFunction<GroupIdentity, NodeId, NodeObserver> observers;
 
@@ -59,7 +58,6 @@ public final class NodeObservers extends Setup {
    * @param starter the observer that is supplied by the code that starts the member. This observer
    *     is notified first
    */
-  @InternalApi
   public static NodeObserver of(
       ActorSystem<?> system, GroupIdentity group, NodeId self, NodeObserver starter) {
     NodeObserver all = starter;
@@ -92,7 +90,6 @@ public final class NodeObservers extends Setup {
    * Marks a group that may start before the application can add an observer. For such a group,
    * {@link #add} also adds its observers to a member that is already running.
    */
-  @InternalApi
   public static void startsEarly(ActorSystem<?> system, String group) {
     Added.ID.apply(system).startsEarly(group);
   }
@@ -139,13 +136,11 @@ public final class NodeObservers extends Setup {
     }
   }
 
-  @InternalApi
   public static NodeObserver both(NodeObserver one, NodeObserver other) {
     return new ObserverPair(one, other);
   }
 
   /** Extends an observer so that it adds new members to the address book. */
-  @InternalApi
   public static NodeObserver of(NodeObserver usual, AddressBook book) {
     return new ObserverPair(
         new NodeObserver() {

@@ -1,7 +1,7 @@
 package io.pekkoraft.observe;
 
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.util.Collection;

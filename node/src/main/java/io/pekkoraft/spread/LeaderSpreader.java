@@ -6,7 +6,7 @@ import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.observe.StatusTexts;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.pekkoraft.state;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * events. The commit index is volatile, and may be forgotten at a restart. Only the member's actor
  * may use an instance.
  */
-@StableApi
+@InternalApi
 public final class NodeState {
   private final RaftLog log = new RaftLog();
   private HardState hardState = HardState.INITIAL;

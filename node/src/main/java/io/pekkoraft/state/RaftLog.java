@@ -1,6 +1,5 @@
 package io.pekkoraft.state;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.layout.SharedRun;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.EntrySlice;
@@ -8,6 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The part of the log that is retained in memory: the entries after {@link #base()}. It consists of
@@ -17,7 +17,7 @@ import java.util.List;
  *
  * <p>The class is not thread-safe. Only {@link NodeState} changes it.
  */
-@StableApi
+@InternalApi
 public final class RaftLog {
   /**
    * The number of recent pages that stay unpacked, because their entries are still being written

@@ -2,7 +2,7 @@ package io.pekkoraft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 

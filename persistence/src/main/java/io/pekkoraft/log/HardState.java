@@ -1,8 +1,8 @@
 package io.pekkoraft.log;
 
-import io.pekkoraft.annotation.StableApi;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param starts the latest known process start ({@link MemberStart}) of each member, including this
  *     one. Members that have not taken a number yet are omitted
  */
-@StableApi
+@InternalApi
 public record HardState(
     long term,
     @Nullable NodeId votedFor,

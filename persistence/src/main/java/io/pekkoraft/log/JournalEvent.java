@@ -1,16 +1,14 @@
 package io.pekkoraft.log;
 
-import io.pekkoraft.annotation.StableApi;
 import java.util.List;
-import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An event that a member persists in its own Pekko Persistence journal. At startup, the member
  * replays these events to rebuild its log.
  */
-@StableApi
-@DoNotInherit
+@InternalApi
 public sealed interface JournalEvent {
 
   /**

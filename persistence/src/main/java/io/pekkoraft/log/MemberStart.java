@@ -1,6 +1,6 @@
 package io.pekkoraft.log;
 
-import io.pekkoraft.annotation.StableApi;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Identifies the latest known start of a member's process.
@@ -11,5 +11,5 @@ import io.pekkoraft.annotation.StableApi;
  *     same disk. A running member also takes a greater number while its log grows. If a disk is
  *     copied, a start on the original and a start on the copy get different numbers
  */
-@StableApi
+@InternalApi
 public record MemberStart(NodeId member, long incarnation, long number) {}

@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * The Pekko extension that runs Raft groups in an application's own actor system. Its settings are
@@ -43,8 +44,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  *
  * <p>A process is a <em>member</em> if its {@code pekko-raft.node.id} is listed in {@code
  * pekko-raft.node.members}. Otherwise it is a <em>client</em>, which hosts no group but can
- * {@linkplain #connect(Replicated) connect} to one, and can use singletons and leases through its
- * {@link #session}.
+ * {@linkplain #connect(Replicated) connect} to one, and can use singletons and leases.
  */
 @StableApi
 @DoNotInherit
@@ -231,12 +231,10 @@ public abstract class PekkoRaft implements Extension {
    * its member of the group when this method is first called. So either call this method in every
    * member process, or set {@code pekko-raft.coordination.start = at-once}.
    *
-   * <p>The method remains for existing programs. New programs should use {@code start = at-once}
-   * together with {@code RaftSingleton}, {@code RaftLease} or the locks of {@code RaftStructures}.
-   *
    * @throws OperatorException if the group cannot be started here; the message names the setting
    * @throws IllegalStateException if the actor system is terminating
    */
+  @InternalApi
   public abstract Session session();
 
   /**

@@ -45,8 +45,8 @@ final class ProcessMembership {
           + " data directory if it was a member before, and let it start the group";
   private static final String NOT_STARTED =
       "this process has data of the group, but has not started it. Start the group"
-          + " (PekkoRaft.session() starts the coordination group), or make the change in a process"
-          + " that runs it";
+          + " (pekko-raft.coordination.start = at-once starts the coordination group), or make the"
+          + " change in a process that runs it";
 
   private final ProcessContext here;
   private final LocalGroups groups;

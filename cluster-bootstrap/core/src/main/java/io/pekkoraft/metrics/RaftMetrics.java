@@ -17,7 +17,7 @@ import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.persistence.wal.store.WalCounters;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,12 +1,11 @@
 package io.pekkoraft.session;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.coordination.SessionId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * This process's session with the leader of the coordination group. It tracks which names the
@@ -20,8 +19,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * blocks delays the later ones. Such a callback does not delay singletons, the renewal of leases,
  * or the completion stages that these methods return.
  */
-@StableApi
-@DoNotInherit
+@InternalApi
 public interface Session {
 
   SessionId id();

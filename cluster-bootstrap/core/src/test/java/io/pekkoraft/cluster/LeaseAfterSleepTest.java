@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

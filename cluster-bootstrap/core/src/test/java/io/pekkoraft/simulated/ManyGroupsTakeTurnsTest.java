@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;

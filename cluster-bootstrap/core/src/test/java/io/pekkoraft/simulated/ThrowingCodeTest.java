@@ -24,7 +24,7 @@ import io.pekkoraft.message.RequestTrace;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.observe.RequestTracers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;

@@ -18,7 +18,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.ProcessMeters;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.server.http.HttpApi;
 import io.pekkoraft.server.http.HttpServer;
 import io.pekkoraft.server.http.limits.HeapShares;

@@ -9,7 +9,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.testing.Waiting;
 import java.io.BufferedReader;
 import java.io.IOException;

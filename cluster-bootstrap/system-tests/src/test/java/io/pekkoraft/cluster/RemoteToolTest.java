@@ -17,7 +17,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

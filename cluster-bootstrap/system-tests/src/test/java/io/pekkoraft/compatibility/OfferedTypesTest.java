@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,8 +35,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OfferedTypesTest {
   private static final String INTERNAL_CASES = "internal cases";
 
-  /** The excludes of japicmp in {@code pom.xml} give the reason. */
-  private static final String REMOVED = "io.pekkoraft.testkit.Asked";
+  /** The types that have left the API. The excludes of japicmp in {@code pom.xml} name them too. */
+  private static final Pattern GONE =
+      Pattern.compile(
+          ".*\\.(Asked|CommandTimes|HardState|Header|JournalEvent|MemberStart|NodeCommand|Ping"
+              + "|Recording|Session|SessionId|SnapshotWay|NodeObserver)(\\$.*)?");
 
   /**
    * The parts that were added on purpose, by type. The manual of 0.6.0 shows neither a record
@@ -47,12 +51,6 @@ class OfferedTypesTest {
           "io.pekkoraft.api.Outcome$Overloaded", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.Outcome$Rejected", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.RaftStatus", List.of("java.util.Set conditions"),
-          "io.pekkoraft.message.NodeCommand$TakeSnapshot",
-              List.of(
-                  "long leastIndex",
-                  "boolean releasesOlder",
-                  "long unwantedIndex",
-                  "java.util.function.LongConsumer begun"),
           "io.pekkoraft.message.PeerMessage",
               List.of(
                   "io.pekkoraft.message.FlushNotice",
@@ -67,7 +65,7 @@ class OfferedTypesTest {
     assertThat(released).containsKey("io.pekkoraft.api.Outcome").hasSizeGreaterThan(50);
     Map<String, String> changed = new TreeMap<>();
     for (Map.Entry<String, List<String>> type : released.entrySet()) {
-      if (type.getKey().startsWith(REMOVED)) {
+      if (GONE.matcher(type.getKey()).matches()) {
         continue;
       }
       Class<?> present = Class.forName(type.getKey(), false, getClass().getClassLoader());

@@ -6,7 +6,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.cluster.formation.MembersReply;
 import io.pekkoraft.host.PastMembers;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.testkit.fullstack.Flight;
 import java.util.HashMap;
 import java.util.HashSet;

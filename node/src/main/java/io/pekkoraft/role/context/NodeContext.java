@@ -13,7 +13,6 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.RequestTracer;
-import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;

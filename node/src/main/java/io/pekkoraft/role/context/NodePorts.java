@@ -20,7 +20,6 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
-import io.pekkoraft.role.NodeObserver;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;

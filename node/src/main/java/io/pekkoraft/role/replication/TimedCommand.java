@@ -1,8 +1,8 @@
 package io.pekkoraft.role.replication;
 
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.role.CommandTimes;
 import io.pekkoraft.role.apply.Applying;
+import io.pekkoraft.role.context.CommandTimes;
 import io.pekkoraft.role.context.NodeContext;
 
 /**

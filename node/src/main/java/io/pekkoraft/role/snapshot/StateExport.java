@@ -4,9 +4,9 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
 import io.pekkoraft.persistence.snapshot.FileList;
-import io.pekkoraft.role.SnapshotWay;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.role.context.SnapshotWay;
 import org.jspecify.annotations.Nullable;
 
 /**

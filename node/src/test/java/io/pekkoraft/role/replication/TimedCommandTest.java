@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.role.CommandTimes;
 import io.pekkoraft.role.OutcomeTest.Request;
 import io.pekkoraft.role.RoleUnderTest;
+import io.pekkoraft.role.context.CommandTimes;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -30,7 +30,7 @@ import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.role.RecordingPorts;
 import io.pekkoraft.role.RoleUnderTest;
-import io.pekkoraft.role.SnapshotWay;
+import io.pekkoraft.role.context.SnapshotWay;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,8 @@
 package io.pekkoraft.persistence.file;
 
-import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
 import java.util.List;
-import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * One directory of files, which has one owner at a time. Names are plain file names without a
@@ -12,8 +11,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * <p>Several threads may call the methods. The effect of {@link #create}, {@link #rename} and
  * {@link #delete} on the directory is durable only after {@link #syncDirectory} has returned.
  */
-@StableApi
-@DoNotInherit
+@InternalApi
 public interface Storage extends AutoCloseable {
 
   /** Returns the names of all regular files, sorted. */

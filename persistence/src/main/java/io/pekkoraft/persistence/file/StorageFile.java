@@ -1,15 +1,13 @@
 package io.pekkoraft.persistence.file;
 
-import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
-import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * An open file, to be used by one thread at a time. Interrupting that thread neither fails a call
  * nor closes the file.
  */
-@StableApi
-@DoNotInherit
+@InternalApi
 public interface StorageFile extends AutoCloseable {
 
   /** Returns the length of the file in bytes. */

@@ -14,7 +14,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.ProtocolState;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.MembersOperation;
 import io.pekkoraft.testkit.Operation;

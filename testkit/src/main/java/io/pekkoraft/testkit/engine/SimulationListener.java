@@ -58,7 +58,7 @@ public interface SimulationListener {
 
   default void leaderKnown(SimulatedMember node, NodeId leader, long term) {}
 
-  /** See {@link io.pekkoraft.role.NodeObserver#leading}. */
+  /** See {@link io.pekkoraft.role.context.NodeObserver#leading}. */
   default void leading(SimulatedMember node, @Nullable Leadership leadership) {}
 
   default void voteDecided(

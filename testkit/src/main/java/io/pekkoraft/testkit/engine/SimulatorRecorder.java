@@ -8,7 +8,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.VoteVerdict;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.rules.IdentityRule;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.Operation;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.node.NodeObservers;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.recording.ObservedMember;

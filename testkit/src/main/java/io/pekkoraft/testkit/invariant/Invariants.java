@@ -12,7 +12,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.MembersOperation;
 import io.pekkoraft.testkit.Operation;

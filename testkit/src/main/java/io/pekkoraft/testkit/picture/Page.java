@@ -1,6 +1,5 @@
 package io.pekkoraft.testkit.picture;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.picture.Recording.Kind;
 import io.pekkoraft.testkit.picture.Recording.Message;
 import io.pekkoraft.testkit.picture.Recording.Operation;
@@ -14,6 +13,7 @@ import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param what how the invariant was violated, or an empty string
  * @param replay the command that repeats the run, or an empty string
  */
-@StableApi
+@InternalApi
 public record Page(String title, String invariant, String what, String replay) {
   private static final String[] SCRIPTS = {
     "model.js",

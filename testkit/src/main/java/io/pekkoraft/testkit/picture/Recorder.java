@@ -1,11 +1,9 @@
 package io.pekkoraft.testkit.picture;
 
-import io.pekkoraft.annotation.StableApi;
-import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /** Fills a {@link Recording} during a run, on the thread of that run. */
-@StableApi
-@DoNotInherit
+@InternalApi
 public interface Recorder {
 
   /** Returns what has been recorded so far. */

@@ -1,6 +1,5 @@
 package io.pekkoraft.testkit.picture;
 
-import io.pekkoraft.annotation.StableApi;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * steps are merged into the state with which the recording begins. Only the thread of the run may
  * use a recording.
  */
-@StableApi
+@InternalApi
 public final class Recording {
   /** The lane number for a step that concerns the whole run and not one lane. */
   public static final int WORLD = -1;

@@ -7,7 +7,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.VoteVerdict;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.rules.IdentityRule;
 import io.pekkoraft.testkit.picture.Recording.Fate;
 import io.pekkoraft.testkit.picture.Recording.Message;

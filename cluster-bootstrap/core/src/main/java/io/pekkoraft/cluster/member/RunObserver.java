@@ -9,7 +9,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.Refusals;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit.fullstack.recording;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.testkit.fullstack.Flight;
 import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;

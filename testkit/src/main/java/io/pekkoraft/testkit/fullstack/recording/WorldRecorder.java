@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.fullstack.recording;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.message.PeerMessage;
-import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.role.context.NodeObserver;
 import io.pekkoraft.testkit.fullstack.Flight;
 import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.VirtualWorld;

@@ -1,6 +1,4 @@
-package io.pekkoraft.role;
-
-import io.pekkoraft.annotation.StableApi;
+package io.pekkoraft.role.context;
 
 /**
  * The time that one command spent in each stage on the leader. The leader and the followers write
@@ -14,7 +12,6 @@ import io.pekkoraft.annotation.StableApi;
  * @param committedNanos from the append until a majority had it on disk
  * @param appliedNanos from the append until the state machine had applied it
  */
-@StableApi
 public record CommandTimes(
     long waitedNanos,
     long durableNanos,

@@ -1,9 +1,6 @@
-package io.pekkoraft.role;
-
-import io.pekkoraft.annotation.StableApi;
+package io.pekkoraft.role.context;
 
 /** The kind of snapshot activity that is reported to {@link NodeObserver#snapshotMoved}. */
-@StableApi
 public enum SnapshotWay {
   /** This member wrote its state to a file. */
   TAKEN,

@@ -1,6 +1,5 @@
-package io.pekkoraft.role;
+package io.pekkoraft.role.context;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * io.pekkoraft.node.NodeObservers}. Each method is called in the member's actor, unless its
  * description says otherwise. No method may block or throw.
  */
-@StableApi
 public interface NodeObserver {
 
   /** Called when the member changes its role. */
