@@ -112,7 +112,7 @@ final class StoredGroups {
   private static void write(String name, RaftStructures shared, RaftGroup orders) {
     RaftMap<String> map = shared.map(name, Codec.text());
     for (int i = 0; i < 10; i++) {
-      get(map.put("key " + i, "value " + i, TIMEOUT)).answer();
+      get(map.withTimeout(TIMEOUT).put("key " + i, "value " + i)).answer();
     }
     get(map.step().remove("key 7").put("Größe", "for a day", DAY).commit(TIMEOUT)).answer();
     get(shared.counter(name).add(42, TIMEOUT)).answer();

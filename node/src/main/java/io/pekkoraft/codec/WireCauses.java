@@ -60,7 +60,7 @@ final class WireCauses {
       case SESSION_ENDED -> outcome.reason() + SESSION_ENDED_SUFFIX;
       case OTHER_EPOCH -> OTHER_EPOCH_PREFIX + "the group: " + outcome.reason();
       case CLOSED -> CLIENT_WAS_CLOSED;
-      default -> outcome.reason();
+      default -> '"' + outcome.reason() + '"'; // an application's text that looks like a mark
     };
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.codec;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.esotericsoftware.kryo.kryo5.io.Input;
@@ -24,8 +25,19 @@ class WireCausesTest {
 
   /** The released outcome has no cause of its own, so it is written as 0.6.0 writes it. */
   private static void assertSentAs(Outcome refusal, Outcome released) {
-    assertThat(bytes(refusal)).isEqualTo(bytes(released));
-    assertThat(received(released)).isEqualTo(refusal);
+    assertThat(bytes(refusal)).isEqualTo(asReleased(released));
+    assertThat(received(refusal)).isEqualTo(refusal);
+  }
+
+  /** This release would quote the reason of an invalid request if it looks like a mark. */
+  private static byte[] asReleased(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Rejected(String reason, _))) {
+      return bytes(outcome);
+    }
+    String blank = "x".repeat(reason.length());
+    return new String(bytes(new Outcome.Rejected(blank)), ISO_8859_1)
+        .replace(blank, reason)
+        .getBytes(ISO_8859_1);
   }
 
   @Test
@@ -61,6 +73,8 @@ class WireCausesTest {
             new Outcome.NoLeader("other words", Cause.MEMBER_REMOVED),
             new Outcome.NoLeader("other words", Cause.CLOSED),
             new Outcome.Rejected("other words", Cause.INVALID),
+            new Outcome.Rejected("the cart is locked; open another", Cause.INVALID),
+            new Outcome.Rejected("this client was closed", Cause.INVALID),
             new Outcome.Rejected("other words", Cause.SESSION_ENDED),
             new Outcome.Rejected("other words", Cause.OTHER_EPOCH),
             new Outcome.Rejected("other words", Cause.CLOSED),

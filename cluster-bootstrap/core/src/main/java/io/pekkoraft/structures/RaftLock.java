@@ -36,9 +36,11 @@ import org.apache.pekko.annotation.DoNotInherit;
 @StableApi
 @DoNotInherit
 public final class RaftLock {
-  private static final String SESSION_ENDED =
-      "the session of this process ended while it waited for the lock. Unless the RaftStructures"
-          + " was closed, a new request opens a new session";
+  private static final Outcome SESSION_ENDED =
+      new Outcome.Rejected(
+          "the session of this process ended while it waited for the lock. Unless the"
+              + " RaftStructures was closed, a new request opens a new session",
+          Outcome.Cause.SESSION_ENDED);
 
   private final RaftStructures structures;
   private final String name;
@@ -219,7 +221,7 @@ public final class RaftLock {
         held(proposal.lease(), done);
       } else if (done.answer().status() == Status.FREE) {
         busyIndex = done.index();
-        request.reject("others have it"); // callers of the deprecated tryAcquire compare this text
+        request.reject("others have it");
       } else {
         await(proposal.lease(), done);
       }
@@ -230,10 +232,10 @@ public final class RaftLock {
       ReadLoop turn = new ReadLoop(() -> look(lease, session, queued.index()));
       var unused =
           lease
-              .keep(this, () -> request.reject(SESSION_ENDED), structures.timeToLive())
+              .keep(this, () -> request.refuse(SESSION_ENDED), structures.timeToLive())
               .thenAccept(isKept -> {
                 if (!isKept) {
-                  request.reject(SESSION_ENDED);
+                  request.refuse(SESSION_ENDED);
                 }
                 follow(turn, lease);
               });
@@ -276,7 +278,7 @@ public final class RaftLock {
         busyIndex = index;
         request.refuse(new Outcome.TimedOut(timeout));
       } else {
-        request.reject(SESSION_ENDED);
+        request.refuse(SESSION_ENDED);
       }
     }
 
@@ -284,7 +286,7 @@ public final class RaftLock {
       request.grant(
           held.index(),
           new RaftHolding(structures, lease, release, held.answer().numbers().get(0)),
-          new Outcome.Rejected(SESSION_ENDED));
+          SESSION_ENDED);
     }
 
     /**

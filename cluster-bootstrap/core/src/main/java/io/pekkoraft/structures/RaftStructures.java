@@ -66,11 +66,13 @@ import org.jspecify.annotations.Nullable;
 public final class RaftStructures implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofDays(30);
   private static final Outcome CLOSED =
-      new Outcome.Rejected("this RaftStructures was closed. Create another with RaftStructures.of");
+      new Outcome.Rejected(
+          "this RaftStructures was closed. Create another with RaftStructures.of", Cause.CLOSED);
   private static final Outcome SHUTTING_DOWN =
       new Outcome.Rejected(
           "the actor system is shutting down, so this process takes no more locks or registered"
-              + " keys");
+              + " keys",
+          Cause.CLOSED);
   private static final Outcome UNWANTED = new Outcome.Rejected("the request has ended");
 
   private final ActorSystem<?> system;

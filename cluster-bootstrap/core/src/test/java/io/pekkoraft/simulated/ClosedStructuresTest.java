@@ -5,6 +5,7 @@ import static io.pekkoraft.simulated.SharedProcesses.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.PekkoRaft;
@@ -89,6 +90,8 @@ final class ClosedStructuresTest {
 
     failAtOnce(waits, "this RaftStructures was closed");
     failAtOnce(calls(own), "this RaftStructures was closed");
+    assertThat(waits)
+        .allMatch(one -> why(one.toCompletableFuture().join()).cause() == Outcome.Cause.CLOSED);
   }
 
   @ParameterizedTest

@@ -22,11 +22,15 @@ class ToolAloneIT {
       ".*(server/target|server-app|pekko-http|micrometer|prometheus|logback|testkit).*";
 
   private static Program.Ended raft(Object... arguments) {
+    return without(ONLY_WITH_THE_SERVER, RaftCommand.class, arguments);
+  }
+
+  private static Program.Ended without(String jars, Class<?> main, Object... arguments) {
     String libraries =
         Stream.of(Program.CLASS_PATH.split(File.pathSeparator))
-            .filter(entry -> !entry.matches(ONLY_WITH_THE_SERVER))
+            .filter(entry -> !entry.matches(jars))
             .collect(joining(File.pathSeparator));
-    return Program.java(libraries, RaftCommand.class.getName(), List.of("-XX:TieredStopAtLevel=1"))
+    return Program.java(libraries, main.getName(), List.of("-XX:TieredStopAtLevel=1"))
         .with(arguments)
         .run();
   }
@@ -35,12 +39,20 @@ class ToolAloneIT {
   void a_command_does_not_complain_of_a_missing_logger(@TempDir Path temp) throws IOException {
     Path missing = temp.resolve("missing.conf");
     // The command reads its configuration only after it has reached the member's port.
-    try (ServerSocket member = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket member = new ServerSocket(0, 10, InetAddress.ofLiteral("127.0.0.1"))) {
       String address = "127.0.0.1:" + member.getLocalPort();
       Program.Ended ended = raft("status", "--member", address, "--config", missing);
       assertThat(ended.exitCode()).as(ended.output()).isEqualTo(2);
       assertThat(ended.output()).contains(missing + " does not exist").doesNotContain("SLF4J");
     }
+  }
+
+  @Test
+  void the_migration_names_the_artifact_that_it_needs() {
+    Program.Ended ended =
+        without(".*(journal/target|journal-plugin).*", MigrateJournal.class, "--help");
+    assertThat(ended.exitCode()).as(ended.output()).isEqualTo(2);
+    assertThat(ended.output()).hasLineCount(1).contains("pekko-raft-journal-plugin");
   }
 
   @Test

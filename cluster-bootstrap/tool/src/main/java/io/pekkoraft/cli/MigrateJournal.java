@@ -133,6 +133,11 @@ public final class MigrateJournal implements Callable<Integer> {
   }
 
   public static void main(String[] arguments) {
+    if (MigrateJournal.class.getResource("/io/pekkoraft/journal/RaftJournal.class") == null) {
+      System.err.println(
+          "MigrateJournal needs io.pekkoraft:pekko-raft-journal-plugin on the class path");
+      System.exit(2);
+    }
     System.exit(
         run(
             ConfigFactory::load,

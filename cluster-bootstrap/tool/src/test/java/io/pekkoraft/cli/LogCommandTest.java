@@ -3,7 +3,10 @@ package io.pekkoraft.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cli.command.Console;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,7 +24,10 @@ class LogCommandTest {
   })
   void a_wrong_command_line_is_refused_with_its_cause(String line, String cause) {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
-    assertThat(Tools.raft(said, line.split(" ", -1))).isEqualTo(2);
+    ByteArrayOutputStream data = new ByteArrayOutputStream();
+    Console console = new Console(Map.of(), InputStream.nullInputStream(), data, said);
+    assertThat(RaftCommand.run(console, line.split(" ", -1))).isEqualTo(2);
+    assertThat(data.toString(UTF_8)).isEmpty();
     assertThat(said.toString(UTF_8)).contains(cause);
   }
 }

@@ -50,6 +50,11 @@ public final class LogCommand extends Subcommand {
   boolean tornTail;
 
   @Override
+  protected boolean printsData() {
+    return true;
+  }
+
+  @Override
   protected int run(Console console) {
     if (tornTail != (action == LogAction.REPAIR)) {
       throw new IllegalArgumentException("repair and --torn-tail must be given together");

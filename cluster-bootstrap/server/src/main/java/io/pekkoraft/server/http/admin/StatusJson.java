@@ -5,6 +5,7 @@ import io.pekkoraft.admin.members.MemberLocations;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.codec.WireConditions;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.limits.Usage;
@@ -48,7 +49,7 @@ final class StatusJson {
     }
     body.put("members", members);
     List<Usage> usage = node.limits().usage();
-    body.put("reason", UsageReport.addTo(status, usage).reason());
+    body.put("reason", WireConditions.reason(UsageReport.addTo(status, usage)));
     body.put("room", room(usage));
     body.put("removed", status.removed());
     body.put("autopilot", status.autopilot());
