@@ -103,6 +103,6 @@ class RaftCommandTest {
     assertThat(Run.raft("log", "verify", directory, "--json").endsWith(2).out())
         .startsWith("{\"exitCode\":2,\"report\":[")
         .contains(directory.toString());
-    assertThat(Run.raft("log", "repair", directory).endsWith(2).out()).contains("--torn-tail");
+    assertThat(Run.raft("log", "repair", directory).endsWith(2).err()).contains("--torn-tail");
   }
 }
