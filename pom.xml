@@ -892,6 +892,12 @@
                   <exclude>io.pekkoraft.testkit.Asked*</exclude>
                   <exclude>io.pekkoraft.testkit.NodeUnderTest*</exclude>
                   <exclude>io.pekkoraft.testkit.lease</exclude>
+                  <exclude>io.pekkoraft.testkit.Simulat*</exclude>
+                  <exclude>io.pekkoraft.testkit.Cluster#simulation()</exclude>
+                  <exclude>io.pekkoraft.testkit.MessagesInHand#node(java.lang.String)</exclude>
+                  <exclude>io.pekkoraft.testkit.Picture#of(io.pekkoraft.testkit.Simulation)</exclude>
+                  <exclude>io.pekkoraft.testkit.Picture#of(io.pekkoraft.testkit.Simulation,int)</exclude>
+                  <exclude>io.pekkoraft.testkit.linearizability.KeyValue*</exclude>
                   <!-- These are internal now. -->
                   <exclude>io.pekkoraft.cluster.PekkoRaft#session()</exclude>
                   <exclude>io.pekkoraft.coordination.Ping</exclude>
@@ -914,6 +920,7 @@
                   <exclude>io.pekkoraft.session.Session$*</exclude>
                   <exclude>io.pekkoraft.state.NodeState</exclude>
                   <exclude>io.pekkoraft.state.RaftLog</exclude>
+                  <exclude>io.pekkoraft.testkit.Pictures*</exclude>
                   <exclude>io.pekkoraft.testkit.picture.Page</exclude>
                   <exclude>io.pekkoraft.testkit.picture.Recorder</exclude>
                   <exclude>io.pekkoraft.testkit.picture.Recording</exclude>

@@ -71,7 +71,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The code that runs mutants is shared by the tests of testkit and system-tests. -->
+        <!-- The tests of testkit and system-tests share this code, most of which runs mutants. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>

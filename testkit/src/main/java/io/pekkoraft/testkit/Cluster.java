@@ -99,7 +99,7 @@ public final class Cluster extends ClusterMembers {
   public Cluster(Simulator simulation) {
     super(simulation);
     simulation.onUse(requests::takeOver);
-    Pictures.made(() -> Picture.of(handle()));
+    Pictures.made(() -> Picture.of(simulation));
   }
 
   /** Creates a group whose messages are serialized. No member is started. */
@@ -135,11 +135,8 @@ public final class Cluster extends ClusterMembers {
     return cluster;
   }
 
-  public Simulation simulation() {
-    return handle();
-  }
-
-  Simulator simulator() {
+  @InternalApi
+  public Simulator simulator() {
     return simulation;
   }
 

@@ -26,12 +26,10 @@ abstract class MessagesInHand {
 
   final Simulator simulation;
   private final Choices choices;
-  private final Simulation handle;
   private final List<Envelope> left = new ArrayList<>();
 
   MessagesInHand(Simulator simulation) {
     this.simulation = simulation;
-    this.handle = new Simulation(simulation);
     this.choices =
         new Choices(
             simulation.story(),
@@ -58,21 +56,8 @@ abstract class MessagesInHand {
     return left;
   }
 
-  /**
-   * Returns the member with this name.
-   *
-   * @throws IllegalArgumentException if there is no such member; the message lists the members
-   */
-  public SimulatedNode node(String name) {
-    return handle.handleOf(member(name));
-  }
-
   final SimulatedMember member(String name) {
     return simulation.named(name);
-  }
-
-  final Simulation handle() {
-    return handle;
   }
 
   /** Keeps back all messages of this kind from now on. */

@@ -1,21 +1,17 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.engine.SimulatorRecorder;
 import io.pekkoraft.testkit.picture.Page;
 import io.pekkoraft.testkit.picture.Recorder;
 import io.pekkoraft.testkit.picture.Recording;
 import java.nio.file.Path;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A diagram of a run, as a single HTML file. It shows each message, what happened to it, and the
  * state of every member at each instant.
- *
- * <pre>{@code
- * Picture picture = Picture.of(simulation);
- * simulation.elapse(Duration.ofSeconds(5));
- * picture.writeTo(Path.of("target/pictures/run.html"));
- * }</pre>
  */
 @StableApi
 public final class Picture {
@@ -30,7 +26,8 @@ public final class Picture {
   }
 
   /** Starts to record the simulation. Recording does not change the run. */
-  public static Picture of(Simulation simulation) {
+  @InternalApi
+  public static Picture of(Simulator simulation) {
     return of(simulation, MAX_STEPS);
   }
 
@@ -39,11 +36,13 @@ public final class Picture {
    *
    * @param maxSteps how many of the last steps are kept
    */
-  public static Picture of(Simulation simulation, int maxSteps) {
-    return new Picture(SimulatorRecorder.attach(simulation.simulator(), maxSteps));
+  @InternalApi
+  public static Picture of(Simulator simulation, int maxSteps) {
+    return new Picture(SimulatorRecorder.attach(simulation, maxSteps));
   }
 
   /** Returns a picture of an existing recording. */
+  @InternalApi
   public static Picture of(Recorder recorder) {
     return new Picture(recorder);
   }
@@ -64,6 +63,7 @@ public final class Picture {
   }
 
   /** Returns what has been recorded so far. */
+  @InternalApi
   public Recording recording() {
     return recorder.recording();
   }

@@ -1,6 +1,5 @@
 package io.pekkoraft.testkit;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@code -Draft.picture=failed}, the default, each failed run gets one. With {@code all} every run
  * gets one, and with {@code none} no run does.
  */
-@StableApi
+@InternalApi
 public final class Pictures {
   private static final Path DIRECTORY = Path.of("target", "pictures");
 
@@ -58,17 +57,11 @@ public final class Pictures {
    * @param run performs the run, the same way each time. It must pass its simulation to the given
    *     consumer before any member starts
    */
-  public static <T> T of(String name, Function<Consumer<Simulation>, T> run) {
+  public static <T> T ofSimulator(String name, Function<Consumer<Simulator>, T> run) {
     return again(
         name,
         () -> run.apply(simulation -> {}),
         made -> run.apply(simulation -> made.set(Picture.of(simulation))));
-  }
-
-  /** Like {@link #of(String, Function)}, for a run that uses the engine directly. */
-  @InternalApi
-  public static <T> T ofSimulator(String name, Function<Consumer<Simulator>, T> run) {
-    return of(name, prepare -> run.apply(simulator -> prepare.accept(new Simulation(simulator))));
   }
 
   /**

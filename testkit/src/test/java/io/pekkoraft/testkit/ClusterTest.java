@@ -376,7 +376,7 @@ class ClusterTest {
   @Test
   void sent_messages_are_recorded_even_if_the_test_replaces_their_encoding() {
     Cluster wired = Cluster.of(3);
-    wired.simulation().network().setWire(envelope -> envelope);
+    wired.simulator().network().setWire(envelope -> envelope);
     assertThat(wired.sent(wired.awaitLeader(), VoteRequest.class)).isNotEmpty();
   }
 

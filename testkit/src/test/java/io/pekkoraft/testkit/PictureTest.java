@@ -56,7 +56,7 @@ class PictureTest {
   void every_sent_message_is_an_arrow_from_its_sender_to_its_receiver() {
     Cluster cluster = Cluster.of(3);
     List<Envelope> sent = new ArrayList<>();
-    Picture picture = Picture.of(cluster.simulation());
+    Picture picture = Picture.of(cluster.simulator());
     cluster.simulator().network().setWire(envelope -> note(sent, envelope));
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
@@ -85,7 +85,7 @@ class PictureTest {
   @Test
   void lost_held_rejected_and_undeliverable_messages_are_distinguished() {
     Cluster cluster = Cluster.of(3);
-    Picture picture = Picture.of(cluster.simulation());
+    Picture picture = Picture.of(cluster.simulator());
     String leader = cluster.awaitLeader();
     String follower = cluster.others(leader).get(0);
     cluster.commit(leader);
@@ -131,7 +131,7 @@ class PictureTest {
   @Test
   void recording_does_not_change_a_run() {
     FaultSwarm.Result plain = FaultSwarm.run(7, "seed 7");
-    FaultSwarm.Result drawn = FaultSwarm.run(7, "seed 7", run -> Picture.of(new Simulation(run)));
+    FaultSwarm.Result drawn = FaultSwarm.run(7, "seed 7", run -> Picture.of(run));
     assertThat(drawn.traceHash()).isEqualTo(plain.traceHash());
     assertThat(drawn.events()).isEqualTo(plain.events());
   }
@@ -139,9 +139,7 @@ class PictureTest {
   private static String html(long seed, int maxSteps) {
     Picture[] picture = new Picture[1];
     FaultSwarm.run(
-        seed,
-        "seed " + seed,
-        simulation -> picture[0] = Picture.of(new Simulation(simulation), maxSteps));
+        seed, "seed " + seed, simulation -> picture[0] = Picture.of(simulation, maxSteps));
     return picture[0].html();
   }
 
@@ -181,7 +179,7 @@ class PictureTest {
   @Test
   void commands_are_shown_as_text_when_proposed_forwarded_appended_and_committed() {
     Cluster cluster = RaftTestKit.of(Ledger::new).start();
-    Picture picture = Picture.of(cluster.simulation());
+    Picture picture = Picture.of(cluster.simulator());
     String leader = cluster.awaitLeader();
     cluster.call(cluster.others(leader).get(0), "five".getBytes(UTF_8));
     cluster.elapse(200);
@@ -204,7 +202,7 @@ class PictureTest {
   @Test
   void an_exception_in_apply_is_shown_on_the_members_lane() {
     Cluster cluster = RaftTestKit.of(Ledger::new).start();
-    Picture picture = Picture.of(cluster.simulation());
+    Picture picture = Picture.of(cluster.simulator());
     String leader = cluster.awaitLeader();
     assertThatThrownBy(() -> cluster.call(leader, new byte[0])).hasMessageContaining("apply threw");
     assertThat(laneOfViolation(picture)).isEqualTo(cluster.member(leader).index());
@@ -215,7 +213,7 @@ class PictureTest {
   @Test
   void a_diverged_state_is_shown_on_a_members_lane() {
     Cluster cluster = RaftTestKit.of(Ledger.Salted::new).start();
-    Picture picture = Picture.of(cluster.simulation());
+    Picture picture = Picture.of(cluster.simulator());
     String leader = cluster.awaitLeader();
     assertThatThrownBy(
             () -> {

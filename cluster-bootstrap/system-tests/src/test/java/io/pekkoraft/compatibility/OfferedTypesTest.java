@@ -39,7 +39,8 @@ class OfferedTypesTest {
   private static final Pattern GONE =
       Pattern.compile(
           ".*\\.(Asked|CommandTimes|HardState|Header|JournalEvent|MemberStart|NodeCommand|Ping"
-              + "|Recording|Session|SessionId|SnapshotWay|NodeObserver)(\\$.*)?");
+              + "|Recording|Session|SessionId|SnapshotWay|NodeObserver"
+              + "|KeyValueReply|KeyValueRequest|Pictures)(\\$.*)?");
 
   /**
    * The parts that were added on purpose, by type. The manual of 0.6.0 shows neither a record

@@ -225,7 +225,7 @@ final class PlayedEditsTest {
     }
 
     private long installedSnapshots() {
-      return cluster.simulation().counters().get(Counters.Kind.SNAPSHOT_INSTALLED);
+      return cluster.simulator().counters().get(Counters.Kind.SNAPSHOT_INSTALLED);
     }
 
     void sendExamples() {

@@ -14,12 +14,12 @@ import java.util.Map;
  * gives the outputs that the clients saw. The {@link Specification} defines the correct outputs.
  *
  * <pre>{@code
- * History<KeyValueRequest, KeyValueReply> history = new History<>();
- * var call = history.invoke("client 1", new KeyValueRequest.Put("x", "1"));
+ * History<Ask, Long> history = new History<>();
+ * var call = history.invoke("client 1", Ask.NEXT);
  * // Send the request to the system under test, then record how it ended.
- * call.returned(new KeyValueReply.Done()); // or failed(), or unknown()
+ * call.returned(1L); // or failed(), or unknown()
  *
- * new LinearizabilityChecker<>(new KeyValueSpecification()).check(history).orFail();
+ * new LinearizabilityChecker<>(new Tickets()).check(history).orFail(); // your Specification
  * }</pre>
  *
  * <p>The specification divides the operations into independent partitions, usually by key. The

@@ -221,7 +221,7 @@ final class Conditions {
 
   private static Condition leads(Function<Run, List<String>> some) {
     return condition(
-        run -> some.apply(run).stream().anyMatch(name -> run.stage.cluster().node(name).isLeader()),
+        run -> some.apply(run).stream().anyMatch(name -> run.stage.node(name).isLeader()),
         run -> roles(run, some.apply(run)));
   }
 

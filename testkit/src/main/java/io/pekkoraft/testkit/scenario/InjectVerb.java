@@ -191,7 +191,7 @@ final class InjectVerb {
     }
 
     private Configuration configuration(Stage stage) {
-      return stage.cluster().node(receiver).state().configuration();
+      return stage.node(receiver).state().configuration();
     }
   }
 }

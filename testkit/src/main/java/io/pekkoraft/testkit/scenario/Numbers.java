@@ -141,7 +141,7 @@ final class Numbers {
       case "leaders" ->
           run ->
               run.stage.cluster().members().stream()
-                  .filter(name -> run.stage.cluster().node(name).isLeader())
+                  .filter(name -> run.stage.node(name).isLeader())
                   .count();
       case "highest-term" ->
           run ->

@@ -68,7 +68,7 @@ public final class Stage {
     simulation.tampering().onArrival(naive::onArrival);
   }
 
-  private SimulatedMember node(String member) {
+  SimulatedMember node(String member) {
     return simulation.named(member);
   }
 

@@ -33,7 +33,7 @@ class BrowserTest {
   static void a_browser_opens_the_picture_of_a_failed_run() throws IOException {
     assumeTrue(Browser.program().isPresent(), "no Chromium on the path");
     Cluster cluster = Cluster.of(3);
-    Picture picture = Picture.of(cluster.simulation()).titled("<b>bold</b> & 'quoted'");
+    Picture picture = Picture.of(cluster.simulator()).titled("<b>bold</b> & 'quoted'");
     String leader = cluster.awaitLeader();
     cluster.commit(leader);
     cluster.cut(leader, cluster.others(leader).get(0));

@@ -1,6 +1,5 @@
 package io.pekkoraft.testkit.linearizability;
 
-import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest.Append;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest.CompareAndSet;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest.Delete;
@@ -13,7 +12,6 @@ import java.util.Optional;
  * separately, as a {@link Specification#partition}. Give every write a unique value. Otherwise the
  * checker cannot tell which write a read has seen, and may miss a fault.
  */
-@StableApi
 public final class KeyValueSpecification
     implements Specification<Optional<String>, KeyValueRequest, KeyValueReply> {
   private static final KeyValueReply DONE = new KeyValueReply.Done();

@@ -1,11 +1,9 @@
 package io.pekkoraft.testkit.linearizability;
 
-import io.pekkoraft.annotation.StableApi;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /** A response of a key-value store; see {@link KeyValueSpecification}. */
-@StableApi
 @DoNotInherit
 public sealed interface KeyValueReply {
 
