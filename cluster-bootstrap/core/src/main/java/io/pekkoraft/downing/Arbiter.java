@@ -135,10 +135,6 @@ public final class Arbiter {
     return verdict(report, report.sentNanos() - earlierNanos, leaseNanos + earlierNanos, "");
   }
 
-  /**
-   * Builds a verdict. Nodes must use the short timeouts of 0.3.0 while a member of that release
-   * could become leader.
-   */
   private Verdict verdict(Report report, long echoNanos, long leaseNanos, String refusal) {
     return new Verdict(
         report.node(),
@@ -147,7 +143,6 @@ public final class Arbiter {
         leaseNanos,
         refusal,
         roster.expulsionsAmong(report.mentioned()),
-        !tracker.hasHeardOlder(node -> !roster.isExpelled(node) && port.hasMember(node.address())),
         barred.has(report.node()),
         tracker.withHandOff(HandOff.OVERDUE).stream().anyMatch(roster::isAdmitted),
         report.departed().stream()

@@ -1,7 +1,6 @@
 package io.pekkoraft.downing;
 
 import io.pekkoraft.api.Leadership;
-import io.pekkoraft.downing.DowningMessage.HandOff;
 import io.pekkoraft.downing.DowningMessage.Margin;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.Expulsion.Cause;
@@ -90,8 +89,7 @@ final class BarredNodes {
 
   /**
    * Records a removal margin. The cause of the expulsion changes from {@code DOWNED} to {@code
-   * LEFT}. The cause {@code LEFT} tells the other nodes that the arbiter has already waited for the
-   * margin.
+   * LEFT}.
    */
   void onMargin(Margin margin, long nowNanos) {
     if (has(margin.node())) {
@@ -141,16 +139,10 @@ final class BarredNodes {
     grants.put(report.node(), new Grant(nowNanos, echoNanos));
   }
 
-  /**
-   * Records that a node has given up its lease for good. Before release 0.5.0, a node gives up its
-   * lease a few seconds after its removal, even if it is still busy. The removal margin therefore
-   * still applies to such a node.
-   */
+  /** Records that a node has given up its lease for good, which it does when its work has ended. */
   void onResigned(Report report, long nowNanos) {
     resignedNanos.putIfAbsent(report.node(), nowNanos);
-    if (report.handOff() != HandOff.UNKNOWN || !marginEndNanos.containsKey(report.node())) {
-      ended.add(report.node());
-    }
+    ended.add(report.node());
   }
 
   /**
@@ -158,9 +150,6 @@ final class BarredNodes {
    * short wait applies, unless a lease in flight could still restart that work.
    */
   void onRefusal(Report report) {
-    if (!report.canWait() && times.olderStopAfterNanos() <= DowningTimes.SHORT_NANOS) {
-      shortenWait(report.node()); // The node uses the short timeouts of release 0.3.0.
-    }
     Grant last = grants.get(report.node());
     long lastsNanos = times.electionNanos() + times.openNanos();
     if (report.hasStopped()

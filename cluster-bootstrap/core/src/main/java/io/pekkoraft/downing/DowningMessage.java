@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * nodes. It may be lost, repeated, reordered or relayed.
  *
  * <p>Node leases do not reuse the messages of the protocol for singletons and named leases, because
- * an expulsion must be final. In that protocol, a leader that runs release 0.2.0 would grant a
- * revoked lease again to the next process that asks for it.
+ * an expulsion must be final. In that protocol, the leader grants a revoked lease again to the next
+ * process that asks for it.
  */
 public sealed interface DowningMessage {
 
@@ -25,8 +25,6 @@ public sealed interface DowningMessage {
    * can start elsewhere.
    */
   enum HandOff {
-    /** The node, or a member that relays its report, runs a release before 0.5.0. */
-    UNKNOWN,
     /** None of the other cases applies, for example because the node is not leaving. */
     OPEN,
     /** The node's shutdown continues although some entities have not stopped. */
@@ -59,8 +57,6 @@ public sealed interface DowningMessage {
    * @param departed the Cluster members that were downed or removed, but are not yet known to be
    *     expelled
    * @param unreachable the Cluster members that this node itself cannot reach
-   * @param canWait true if the node can use the configured timeouts. It is false if the node, or a
-   *     member that relays the report, runs release 0.3.0, whose timeouts are shorter
    * @param hasStopped true if no entity or singleton is left on the node
    * @param lost the nodes that have been unreachable for {@code stop-after}
    * @param groups the Raft groups with a member in the node's process; empty while the node has a
@@ -84,7 +80,6 @@ public sealed interface DowningMessage {
       List<Long> members,
       List<ClusterNode> departed,
       List<ClusterNode> unreachable,
-      boolean canWait,
       boolean hasStopped,
       List<ClusterNode> lost,
       List<Majorities.Group> groups,
@@ -113,8 +108,6 @@ public sealed interface DowningMessage {
    * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
    * @param refusal the reason for refusing the lease, or empty
    * @param expelled the expelled nodes among those that the report mentions
-   * @param isPatient false if the node must use the shorter timeouts of release 0.3.0, because a
-   *     member that runs that release could become leader
    * @param isBarred true if the node is about to be expelled
    * @param holdsShards true if the node must start no shards, because the handoff of some node is
    *     overdue
@@ -129,7 +122,6 @@ public sealed interface DowningMessage {
       long leaseNanos,
       String refusal,
       List<Expulsion> expelled,
-      boolean isPatient,
       boolean isBarred,
       boolean holdsShards,
       List<Long> handedOff,

@@ -11,28 +11,18 @@ import io.pekkoraft.rules.ClockDrift;
  * replacements on other nodes. The <em>long wait</em> also lets a running node stop all its other
  * work.
  *
- * <p>Nodes use the shorter timeouts of release 0.3.0 while any Raft member runs that release. That
- * member could become the arbiter, and would expel a node as soon as those shorter timeouts have
- * passed.
- *
  * @param electionNanos the election timeout, which is longer than any lease that this member grants
- * @param olderStopAfterNanos the value of {@code stop-after} that release 0.3.0 would use with the
- *     same configuration
  */
 public record DowningTimes(
     long electionNanos,
     long handlerGraceNanos,
     long stopAfterNanos,
-    long olderStopAfterNanos,
     long healWithinNanos,
     double driftBound) {
   private static final long SECOND = 1_000_000_000;
 
-  /**
-   * The default of {@code stop-after} in release 0.3.0. It is also the longest time that the gate
-   * stays open after a lease has ended.
-   */
-  public static final long SHORT_NANOS = SECOND;
+  /** The longest time that the gate stays open after a lease has ended. */
+  private static final long SHORT_NANOS = SECOND;
 
   /**
    * The approximate time after which the Split Brain Resolver terminates a node that is cut off.
@@ -50,17 +40,6 @@ public record DowningTimes(
    * the 10 s that the shutdown allows for the handover of shards.
    */
   static final long PAUSE_IN_SHUTDOWN_NANOS = 3 * SECOND;
-
-  /** Returns the durations that an arbiter assumes if it runs release 0.3.0. */
-  DowningTimes older() {
-    return new DowningTimes(
-        electionNanos,
-        handlerGraceNanos,
-        olderStopAfterNanos,
-        olderStopAfterNanos,
-        healWithinNanos,
-        driftBound);
-  }
 
   // --- on the node's clock, which may be slow
 

@@ -73,7 +73,7 @@ public final class NodeAgent {
   private static final int RECOVERY_RATE = 3;
 
   private final ClusterNode self;
-  private final DowningTimes configured;
+  private final DowningTimes times;
   private final boolean logDecides;
   private final ClusterPort cluster;
   private final LongSupplier memberEpoch;
@@ -115,9 +115,6 @@ public final class NodeAgent {
 
   /** True if a verdict has arrived from an epoch that has replaced the node's own. */
   private boolean isReplaced;
-
-  /** False if the latest verdict told the node to use the shorter timeouts of release 0.3.0. */
-  private boolean isPatient;
 
   private boolean holdsShards;
 
@@ -178,7 +175,7 @@ public final class NodeAgent {
       LongSupplier memberEpoch,
       long nowNanos) {
     this.self = self;
-    configured = times;
+    this.times = times;
     this.logDecides = logDecides;
     this.cluster = cluster;
     this.memberEpoch = memberEpoch;
@@ -189,10 +186,6 @@ public final class NodeAgent {
     tickedNanos = nowNanos;
     reconnectedByNanos = nowNanos;
     answeredNanos = nowNanos;
-  }
-
-  private DowningTimes times() {
-    return isPatient ? configured : configured.older();
   }
 
   /** Whether an entity or a singleton may begin to handle a message. */
@@ -275,7 +268,7 @@ public final class NodeAgent {
   public void onLeft(ClusterNode member, long nowNanos) {
     onRemoved(member);
     if (departed.contains(member)) {
-      marginEndNanos.put(member, nowNanos + configured.removalMarginNanos());
+      marginEndNanos.put(member, nowNanos + times.removalMarginNanos());
     }
   }
 
@@ -300,7 +293,7 @@ public final class NodeAgent {
 
   /** Whether the node has been cut off from the members for so long that it may count as dead. */
   public boolean mayCountAsDead(long nowNanos) {
-    return cutOffSinceNanos != null && nowNanos - cutOffSinceNanos >= times().cutOffNanos();
+    return cutOffSinceNanos != null && nowNanos - cutOffSinceNanos >= times.cutOffNanos();
   }
 
   /**
@@ -345,7 +338,7 @@ public final class NodeAgent {
       hasAbortedEntities |= cluster.hasEntities();
       hasAbortedSingletons |= cluster.hasSingletons();
     }
-    cluster.stopWork(times().stoppingNanos());
+    cluster.stopWork(times.stoppingNanos());
   }
 
   private boolean hasWorkEnded() {
@@ -390,7 +383,6 @@ public final class NodeAgent {
         // node must not report them as departed.
         resigned == null ? List.copyOf(departed) : List.of(),
         unreachable,
-        true,
         hasNoWork && hasWorkEnded(),
         unreachable.stream().filter(this::isLost).toList(),
         lacksLease || !unreachable.isEmpty() ? cluster.groups() : List.of(),
@@ -402,7 +394,7 @@ public final class NodeAgent {
 
   private boolean isLost(ClusterNode member) {
     long sinceNanos = unreachableSinceNanos.getOrDefault(member, runningNanos);
-    return runningNanos - sinceNanos >= configured.stopAfterNanos();
+    return runningNanos - sinceNanos >= times.stopAfterNanos();
   }
 
   /**
@@ -412,15 +404,15 @@ public final class NodeAgent {
    */
   private boolean isInLongPause(long nowNanos) {
     return state == State.PAUSED
-        && (nowNanos - untilNanos > times().healWithinNanos() / 2 || isMostlyPaused());
+        && (nowNanos - untilNanos > times.healWithinNanos() / 2 || isMostlyPaused());
   }
 
   private boolean isMostlyPaused() {
-    return arrearsNanos > times().healWithinNanos() / 2;
+    return arrearsNanos > times.healWithinNanos() / 2;
   }
 
   private boolean isInOutage(long nowNanos) {
-    return state != State.WAITING && nowNanos - untilNanos > 2 * times().longWaitNanos();
+    return state != State.WAITING && nowNanos - untilNanos > 2 * times.longWaitNanos();
   }
 
   public void onVerdict(Verdict verdict, long nowNanos) {
@@ -438,13 +430,12 @@ public final class NodeAgent {
     // A node that is expelled must not down others: its view of the Cluster may be old.
     verdict.expelled().stream().filter(one -> one.node().equals(self)).forEach(this::carryOut);
     if (resigned == null) {
-      verdict.expelled().stream().filter(one -> !isEarly(one, nowNanos)).forEach(this::carryOut);
+      verdict.expelled().forEach(this::carryOut);
     }
     if (resigned != null || verdict.echoNanos() - latestEchoNanos < 0) {
       return;
     }
     latestEchoNanos = verdict.echoNanos();
-    isPatient = verdict.isPatient();
     holdsShards = verdict.holdsShards();
     strangers = verdict.strangers();
     departed.stream()
@@ -458,17 +449,6 @@ public final class NodeAgent {
   }
 
   /**
-   * Returns true if an expulsion arrives before the removal margin has passed. Before release
-   * 0.5.0, the arbiter ignores the margin. It expels a node that has left even if that node is
-   * still busy, and gives the cause {@code DOWNED}. This node then ignores the expulsion until the
-   * margin has passed. Nothing is lost, because later verdicts repeat the expulsion.
-   */
-  private boolean isEarly(Expulsion expulsion, long nowNanos) {
-    return expulsion.cause() == Cause.DOWNED
-        && marginEndNanos.getOrDefault(expulsion.node(), nowNanos) - nowNanos > 0;
-  }
-
-  /**
    * Extends the lease. After a lease has ended, entities and singletons still get messages for a
    * short time ({@link DowningTimes#openNanos}). This is safe, because the arbiter waits at least
    * that long before it expels the node.
@@ -477,10 +457,10 @@ public final class NodeAgent {
     if (endNanos - grantedNanos > 0) {
       grantedNanos = endNanos;
     }
-    long openNanos = endNanos + times().openNanos();
+    long openNanos = endNanos + times.openNanos();
     if (openNanos - nowNanos > 0 && endNanos - untilNanos > 0) {
       if (isInOutage(nowNanos)) {
-        reconnectedByNanos = nowNanos + times().healWithinNanos();
+        reconnectedByNanos = nowNanos + times.healWithinNanos();
       }
       untilNanos = endNanos;
       openUntilNanos = openNanos;
@@ -500,7 +480,7 @@ public final class NodeAgent {
   private void onOtherEpoch(Relation other, long nowNanos) {
     isReplaced |= other == Relation.SUCCESSOR;
     boolean isAbandoned =
-        nowNanos - answeredNanos >= times().electionNanos() + times().shortWaitNanos();
+        nowNanos - answeredNanos >= times.electionNanos() + times.shortWaitNanos();
     boolean follows = EpochRule.follows(other, true, !isAbandoned);
     if (follows && memberEpoch.getAsLong() != epoch && resigned == null) {
       end(Cause.EPOCH);
@@ -529,12 +509,12 @@ public final class NodeAgent {
   public void tick(long nowNanos) {
     // Do not count time in which the process was frozen. The node could not request a lease then,
     // and may still get one.
-    long ranNanos = Math.min(nowNanos - tickedNanos, times().electionNanos());
+    long ranNanos = Math.min(nowNanos - tickedNanos, times.electionNanos());
     runningNanos += mayRun(nowNanos) ? ranNanos : 0;
     lackedNanos += Math.max(0, Math.min(ranNanos, nowNanos - untilNanos));
     arrearsNanos =
         state == State.PAUSED || state == State.STOPPED
-            ? Math.min(arrearsNanos + ranNanos, 2 * times().healWithinNanos())
+            ? Math.min(arrearsNanos + ranNanos, 2 * times.healWithinNanos())
             : Math.max(arrearsNanos - RECOVERY_RATE * ranNanos, 0);
     tickedNanos = nowNanos;
     if (state == State.RUNNING && !mayRun(nowNanos)) {
@@ -555,9 +535,8 @@ public final class NodeAgent {
   }
 
   private boolean hasWaitedEnough(long nowNanos) {
-    long waitedNanos = isPatient ? lackedNanos : nowNanos - untilNanos;
-    return Math.min(waitedNanos, nowNanos - grantedNanos) >= times().giveUpNanos()
-        || (waitedNanos >= DowningTimes.PAUSE_IN_SHUTDOWN_NANOS && cluster.isShuttingDown())
+    return Math.min(lackedNanos, nowNanos - grantedNanos) >= times.giveUpNanos()
+        || (lackedNanos >= DowningTimes.PAUSE_IN_SHUTDOWN_NANOS && cluster.isShuttingDown())
         || mayCountAsDead(nowNanos)
         || cluster.isFull();
   }

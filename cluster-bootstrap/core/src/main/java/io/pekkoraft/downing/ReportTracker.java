@@ -111,12 +111,6 @@ final class ReportTracker {
         : nowNanos - last.atNanos() >= times.electionNanos() + waitNanos;
   }
 
-  /** Returns true if the latest report of any matching node has the format of release 0.3.0. */
-  boolean hasHeardOlder(Predicate<ClusterNode> which) {
-    return heard.values().stream()
-        .anyMatch(one -> !one.report().canWait() && which.test(one.report().node()));
-  }
-
   /** The nodes whose latest report has this {@link HandOff} state. */
   List<ClusterNode> withHandOff(HandOff state) {
     return heard.values().stream()

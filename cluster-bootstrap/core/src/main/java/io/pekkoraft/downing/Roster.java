@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * form the Cluster that the coordination group serves.
  *
  * <p>Each node is stored as an ordinary table entry. No process uses the entry's name for a
- * singleton or a lease, so a leader whose release does not support downing leaves the entry
- * unchanged. An additional entry records the epoch of the roster.
+ * singleton or a lease, so a leader that has downing turned off leaves the entry unchanged. An
+ * additional entry records the epoch of the roster.
  *
  * <p>Pekko gives a Cluster no identity, so a new node is admitted when an already admitted node
  * lists it as a Cluster member.

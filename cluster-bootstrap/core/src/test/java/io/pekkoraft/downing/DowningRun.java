@@ -11,14 +11,12 @@ import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.NodeAgent.State;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates one fault in a Cluster of three voters and a fourth node. Each node runs a real {@link
  * Arbiter} and {@link NodeAgent} with the default {@link DowningTimes}. Raft is modelled as one
- * leader at a time, elected as early as Raft allows. A process of release 0.3.0 uses that release's
- * timeouts, and neither sends nor reads newer message fields.
+ * leader at a time, elected as early as Raft allows.
  *
  * <p>When a node's lease has ended, the arbiter waits before it expels the node. The <em>short
  * wait</em> of about a second lets the node's message handlers finish. The <em>long wait</em> of
@@ -56,7 +54,6 @@ final class DowningRun {
   private static final int ELECTION = 455;
   private static final List<Majorities.Group> VOTERS = DowningWorld.group("0", "1", "2");
 
-  private final Set<Integer> older;
   private final Fault fault;
   private final List<Change> changes;
   private final boolean isVictimSlow;
@@ -80,13 +77,7 @@ final class DowningRun {
    * @param isDisorderly true if each message is delivered again one second later. That is about the
    *     longest delay at which a duplicate can still have an effect
    */
-  DowningRun(
-      Set<Integer> older,
-      Fault fault,
-      List<Change> changes,
-      boolean isVictimSlow,
-      boolean isDisorderly) {
-    this.older = older;
+  DowningRun(Fault fault, List<Change> changes, boolean isVictimSlow, boolean isDisorderly) {
     this.fault = fault;
     this.changes = changes;
     this.isVictimSlow = isVictimSlow;
@@ -95,8 +86,8 @@ final class DowningRun {
 
   @Override
   public String toString() {
-    return "%s, %s, older %s, slow %s, disorderly %s, at %d ms"
-        .formatted(fault, changes, older, isVictimSlow, isDisorderly, now - BEGINS);
+    return "%s, %s, slow %s, disorderly %s, at %d ms"
+        .formatted(fault, changes, isVictimSlow, isDisorderly, now - BEGINS);
   }
 
   /** Runs the simulation, and returns the first broken invariant, or null if there is none. */
@@ -122,41 +113,30 @@ final class DowningRun {
     }
     until(ends);
     Node victim = nodes.get(fault.victim());
-    if (older.isEmpty()) {
-      checkProgress(victim);
-    }
+    checkProgress(victim);
     if (fault.kind() == Kind.CRASH) {
       start(fault.victim());
     }
     until(Math.max(now, electedAt) + 3000);
-    if (older.isEmpty()) {
-      checkLosses(victim);
-    }
+    checkLosses(victim);
     return violation;
   }
 
   private void leave(Node victim) {
     victim.agent.resign(Expulsion.Cause.LEFT);
     for (Node node : nodes) {
-      if (node.isOlder) {
-        node.agent.onRemoved(victim.id);
-      } else {
-        node.agent.onLeft(victim.id, node.clock(now));
-      }
+      node.agent.onLeft(victim.id, node.clock(now));
     }
   }
 
   /**
    * Checks that no node may start a singleton during the removal margin, which is the time for
-   * which a removed node may keep working. A node of release 0.3.0 is exempt if the leader could be
-   * on that release too, because 0.3.0 has no such margin.
+   * which a removed node may keep working.
    */
   private void checkSuccessors() {
-    boolean hasOlderVoter = older.stream().anyMatch(one -> one < 3 && one != fault.victim());
     for (Node node : nodes) {
       require(
-          (node.isOlder && hasOlderVoter) || !node.agent.mayStart(node.clock(now)),
-          "no successor starts beside a node that has left");
+          !node.agent.mayStart(node.clock(now)), "no successor starts beside a node that has left");
     }
   }
 
@@ -286,7 +266,6 @@ final class DowningRun {
   private final class Node implements ClusterPort, ArbiterPort {
     final int machine;
     final ClusterNode id;
-    final boolean isOlder;
     final NodeAgent agent;
     final Arbiter arbiter;
     boolean hasWork;
@@ -296,10 +275,8 @@ final class DowningRun {
     Node(int machine) {
       this.machine = machine;
       id = new ClusterNode(Integer.toString(machine), nodes.size() + 1);
-      isOlder = older.contains(machine);
-      DowningTimes times = isOlder ? DEFAULTS.older() : DEFAULTS;
-      agent = new NodeAgent(id, times, true, this, () -> 0, clock(now));
-      arbiter = new Arbiter(times, this);
+      agent = new NodeAgent(id, DEFAULTS, true, this, () -> 0, clock(now));
+      arbiter = new Arbiter(DEFAULTS, this);
     }
 
     long clock(long millis) {
@@ -328,9 +305,8 @@ final class DowningRun {
       return mayRun() && stops == 0;
     }
 
-    /** With the timeouts of 0.3.0, a node counts as stopped as soon as it has begun to stop. */
     boolean hasStopped() {
-      return !hasWork && (!older.isEmpty() || !isStopping());
+      return !hasWork && !isStopping();
     }
 
     void tick() {
@@ -345,12 +321,11 @@ final class DowningRun {
       }
     }
 
-    void answer(Node from, Report sent) {
-      Report report = isOlder || from.isOlder ? DowningWorld.asOlder(sent) : sent;
+    void answer(Node from, Report report) {
       Verdict verdict =
           leadership == null ? null : arbiter.onReport(report, leadership, clock(now));
       if (verdict != null) {
-        carry(() -> from.receive(isOlder || from.isOlder ? asOlder(verdict) : verdict));
+        carry(() -> from.receive(verdict));
       }
     }
 
@@ -433,20 +408,5 @@ final class DowningRun {
       boolean refuses = node.uid() == fault.victim() + 1 && fault.refuses() && isClosed;
       return refuses ? Sign.REFUSES : Sign.NONE;
     }
-  }
-
-  private static Verdict asOlder(Verdict one) {
-    return new Verdict(
-        one.node(),
-        one.epoch(),
-        one.echoNanos(),
-        one.leaseNanos(),
-        one.refusal(),
-        one.expelled(),
-        false,
-        false,
-        false,
-        List.of(),
-        List.of());
   }
 }

@@ -7,7 +7,6 @@ import io.pekkoraft.downing.DowningRun.Fault;
 import io.pekkoraft.downing.DowningRun.Kind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,20 +44,16 @@ class DowningSearchTest {
     return all;
   }
 
-  private static void search(Set<Integer> older, Kind kind, List<Boolean> evidence, int... millis) {
+  private static void search(Kind kind, List<Boolean> evidence, int... millis) {
     for (int lasts : millis) {
       for (boolean refuses : evidence) {
         for (int victim : VICTIMS) {
           for (List<Change> changes : changes()) {
             for (boolean isSlow : BOTH) {
-              for (boolean isDisorderly : older.isEmpty() ? BOTH : List.of(true)) {
+              for (boolean isDisorderly : BOTH) {
                 DowningRun run =
                     new DowningRun(
-                        older,
-                        new Fault(kind, victim, lasts, refuses),
-                        changes,
-                        isSlow,
-                        isDisorderly);
+                        new Fault(kind, victim, lasts, refuses), changes, isSlow, isDisorderly);
                 assertThat(run.violation()).as("%s", run).isNull();
               }
             }
@@ -68,59 +63,45 @@ class DowningSearchTest {
     }
   }
 
-  private static void searchNew(Kind kind, int... millis) {
-    search(Set.of(), kind, List.of(false), millis);
+  private static void searchWithoutEvidence(Kind kind, int... millis) {
+    search(kind, List.of(false), millis);
   }
 
   @Test
   void the_invariants_hold_when_a_node_freezes() {
-    searchNew(Kind.FREEZE, MILLIS);
+    searchWithoutEvidence(Kind.FREEZE, MILLIS);
   }
 
   @Test
   void the_invariants_hold_when_a_node_is_cut_off_from_all_others() {
-    searchNew(Kind.CUT, MILLIS);
+    searchWithoutEvidence(Kind.CUT, MILLIS);
   }
 
   @Test
   void the_invariants_hold_when_a_node_can_send_but_not_receive() {
-    searchNew(Kind.DEAF, 1900, 22_000, 60_000);
+    searchWithoutEvidence(Kind.DEAF, 1900, 22_000, 60_000);
   }
 
   @Test
   void the_invariants_hold_when_the_link_between_two_nodes_breaks() {
-    searchNew(Kind.LINK, 22_000, 60_000);
+    searchWithoutEvidence(Kind.LINK, 22_000, 60_000);
   }
 
   @Test
   void the_invariants_hold_when_a_node_crashes_and_restarts() {
-    search(Set.of(), Kind.CRASH, List.of(true), 6000);
-    searchNew(Kind.CRASH, 1000, 80_000);
+    search(Kind.CRASH, List.of(true), 6000);
+    searchWithoutEvidence(Kind.CRASH, 1000, 80_000);
   }
 
   @Test
   void the_invariants_hold_when_a_singleton_outlasts_the_shutdown_of_its_node() {
-    search(Set.of(), Kind.LEAVE, List.of(true), 6000);
-    searchNew(Kind.LEAVE, 27_000);
-    for (int older : VICTIMS) {
-      search(Set.of(older), Kind.LEAVE, List.of(true), 6000);
-    }
+    search(Kind.LEAVE, List.of(true), 6000);
+    searchWithoutEvidence(Kind.LEAVE, 27_000);
   }
 
   @Test
   void the_invariants_hold_when_a_running_node_appears_to_have_crashed() {
-    search(Set.of(), Kind.FREEZE, List.of(true), 1000, 1900, 6000);
-    search(Set.of(), Kind.CUT, List.of(true), 1000, 1900, 6000);
-  }
-
-  @Test
-  void the_invariants_hold_in_every_mix_of_old_and_new_releases() {
-    for (int bits = 1; bits < 16; bits++) {
-      int chosen = bits;
-      Set<Integer> older =
-          Set.copyOf(IntStream.range(0, 4).filter(i -> (chosen >> i & 1) != 0).boxed().toList());
-      search(older, Kind.CUT, List.of(false), 4000);
-      search(older, Kind.FREEZE, List.of(false), 4000);
-    }
+    search(Kind.FREEZE, List.of(true), 1000, 1900, 6000);
+    search(Kind.CUT, List.of(true), 1000, 1900, 6000);
   }
 }

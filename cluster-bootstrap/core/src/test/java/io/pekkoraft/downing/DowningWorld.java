@@ -3,7 +3,6 @@ package io.pekkoraft.downing;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.coordination.TableView;
-import io.pekkoraft.downing.DowningMessage.HandOff;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.log.Configuration;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DowningWorld implements ArbiterPort {
   static final long MILLI_IN_NANOS = 1_000_000;
-  static final DowningTimes DEFAULTS = times(45_000, 1000, 20_000);
+  static final DowningTimes DEFAULTS = times(45_000, 20_000);
   private final DowningTimes times;
 
   final class Node implements ClusterPort {
@@ -37,7 +36,6 @@ final class DowningWorld implements ArbiterPort {
     boolean losesVerdicts;
     boolean hasFailedMember;
     boolean isFrozen;
-    boolean isOlder;
     boolean isShuttingDown;
     boolean isFull;
     boolean isStopping;
@@ -144,7 +142,7 @@ final class DowningWorld implements ArbiterPort {
   }
 
   DowningWorld(int stopAfterMillis) {
-    this(times(stopAfterMillis, stopAfterMillis, 10_000));
+    this(times(stopAfterMillis, 10_000));
   }
 
   private DowningWorld(DowningTimes times) {
@@ -157,12 +155,11 @@ final class DowningWorld implements ArbiterPort {
     return new DowningWorld(DEFAULTS);
   }
 
-  private static DowningTimes times(long stopAfterMillis, long olderMillis, long healMillis) {
+  private static DowningTimes times(long stopAfterMillis, long healMillis) {
     return new DowningTimes(
         500 * MILLI_IN_NANOS,
         100 * MILLI_IN_NANOS,
         stopAfterMillis * MILLI_IN_NANOS,
-        olderMillis * MILLI_IN_NANOS,
         healMillis * MILLI_IN_NANOS,
         0.1);
   }
@@ -260,10 +257,7 @@ final class DowningWorld implements ArbiterPort {
     }
     node.agent.tick(now);
     Report report = node.silent ? null : node.agent.report(now);
-    Verdict verdict =
-        report == null
-            ? null
-            : arbiter.onReport(node.isOlder ? asOlder(report) : report, leadership, now);
+    Verdict verdict = report == null ? null : arbiter.onReport(report, leadership, now);
     if (verdict != null && !node.losesVerdicts) {
       answers.add(new Answer(now + roundTripMillis * MILLI_IN_NANOS, node, verdict));
     }
@@ -271,30 +265,6 @@ final class DowningWorld implements ArbiterPort {
         answers.stream().filter(one -> one.to() == node && one.dueNanos() - now <= 0).toList();
     answers.removeAll(due);
     due.forEach(one -> node.agent.onVerdict(one.verdict(), now));
-  }
-
-  /** The report as 0.3.0 sends it. */
-  static Report asOlder(Report one) {
-    return new Report(
-        one.node(),
-        one.epoch(),
-        one.sentNanos(),
-        one.lacksLease(),
-        one.hadOutage(),
-        one.logDecides(),
-        one.hasFailedMember(),
-        one.resigned(),
-        one.members(),
-        one.departed(),
-        one.unreachable(),
-        false,
-        false,
-        List.of(),
-        List.of(),
-        HandOff.UNKNOWN,
-        List.of(),
-        List.of(),
-        false);
   }
 
   /** Returns the expulsions as address and cause, such as "a SILENT". */

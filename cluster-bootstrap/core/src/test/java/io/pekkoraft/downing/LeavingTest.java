@@ -42,13 +42,6 @@ class LeavingTest {
   }
 
   @Test
-  void an_idle_node_of_an_earlier_release_is_replaced_at_once() {
-    d.isOlder = true;
-    leave();
-    assertThatSingletonsStartBetween(0, 250);
-  }
-
-  @Test
   void the_successor_of_a_forcibly_stopped_singleton_waits_for_the_removal_margin() {
     d.hasSingletons = true;
     leave();
@@ -65,25 +58,6 @@ class LeavingTest {
     d.silent = true;
     d.sign = Sign.REFUSES;
     assertThatSingletonsStartBetween(1500, 1800);
-  }
-
-  @Test
-  void the_removal_margin_continues_when_a_node_of_an_earlier_release_gives_up_its_lease_late() {
-    d.isOlder = true;
-    d.isStopping = true;
-    leave();
-    world.elapse(4500);
-    d.isStopping = false;
-    assertThatSingletonsStartBetween(15_400, 15_700);
-  }
-
-  @Test
-  void a_node_enforces_the_removal_margin_itself_if_the_leader_does_not() {
-    all.forEach(node -> node.isOlder = true);
-    d.hasSingletons = true;
-    leave();
-    assertThatSingletonsStartBetween(19_900, 20_200);
-    assertThat(world.expulsions()).containsExactly("d DOWNED");
   }
 
   @Test

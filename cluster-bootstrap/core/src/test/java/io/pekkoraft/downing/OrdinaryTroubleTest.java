@@ -66,8 +66,7 @@ class OrdinaryTroubleTest {
   }
 
   @Test
-  void a_broken_link_to_a_release_0_3_0_node_is_resolved_as_fast_as_by_the_split_brain_resolver() {
-    e.isOlder = true;
+  void a_link_that_only_one_node_finds_broken_is_resolved_as_fast_as_by_the_split_brain_resolver() {
     d.cutFrom.add(e.id);
     world.elapse(41_000);
     assertThat(world.expulsions()).containsExactly("e CUT");

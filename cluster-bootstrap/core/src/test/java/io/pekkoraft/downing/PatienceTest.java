@@ -7,7 +7,6 @@ import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.DowningWorld.Node;
 import io.pekkoraft.downing.NodeAgent.State;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -196,8 +195,7 @@ class PatienceTest {
     long before = world.now;
     world.elapse(100);
     d.agent.onVerdict(
-        new Verdict(
-            d.id, 1, before, 0, "barred", List.of(), true, true, false, List.of(), List.of()),
+        new Verdict(d.id, 1, before, 0, "barred", List.of(), true, false, List.of(), List.of()),
         world.now);
     assertThat(d.stops).isZero();
   }
@@ -214,29 +212,5 @@ class PatienceTest {
     }
     world.elapse(2000);
     assertThat(world.expulsions()).containsExactly("e CUT");
-  }
-
-  @Test
-  void nodes_use_the_old_timeouts_while_a_member_on_release_0_3_0_could_lead() {
-    e.isOlder = true;
-    assertThat(isPatient())
-        .as("the old timeouts are not needed, because that node has no member")
-        .isTrue();
-    a.isOlder = true;
-    assertThat(isPatient()).isFalse();
-    d.isFrozen = true;
-    world.elapse(1300);
-    d.agent.tick(world.now);
-    assertThat(d.stops).isEqualTo(1);
-    a.agent.resign(Expulsion.Cause.LEFT);
-    world.elapse(300);
-    assertThat(isPatient()).isTrue();
-  }
-
-  private boolean isPatient() {
-    world.elapse(100);
-    var report = Objects.requireNonNull(all.get(1).agent.report(world.now));
-    return Objects.requireNonNull(world.arbiter.onReport(report, world.leadership, world.now))
-        .isPatient();
   }
 }

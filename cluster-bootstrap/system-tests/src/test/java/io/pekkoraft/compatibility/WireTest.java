@@ -2,6 +2,7 @@ package io.pekkoraft.compatibility;
 
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftRequestException;
@@ -146,6 +147,12 @@ class WireTest {
   void the_messages_of_a_release_can_be_decoded(Release release) throws IOException {
     Map<String, String> examples = read(release.baselines().resolve(FILE));
     assertThat(examples).hasSizeGreaterThan(50);
+    if (release == Release.V0_6_0) {
+      // In this example, the leader says that a member of 0.3.0 may lead next.
+      byte[] beside = HEX.parseHex(examples.remove("downing refusal"));
+      assertThatThrownBy(() -> reencode("downing refusal", beside))
+          .hasMessageContaining("Upgrade all processes to 0.6.0 first");
+    }
     examples.forEach((example, encoded) -> {
       byte[] today = reencode(example, HEX.parseHex(encoded));
       assertThat(HEX.formatHex(today).substring(2 * bodyAt(example)))

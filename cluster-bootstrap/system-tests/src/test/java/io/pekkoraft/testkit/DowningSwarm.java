@@ -43,8 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class DowningSwarm {
   static final Duration INTERVAL = Duration.ofMillis(100);
   private static final long SECOND = 1_000_000_000;
-  static final DowningTimes TIMES =
-      new DowningTimes(SECOND, SECOND / 5, SECOND, SECOND, 2 * SECOND, 0.1);
+  static final DowningTimes TIMES = new DowningTimes(SECOND, SECOND / 5, SECOND, 2 * SECOND, 0.1);
 
   private static final String EXPELLED_EARLY = "no node is expelled while it may run";
   private static final NodeSettings SETTINGS =

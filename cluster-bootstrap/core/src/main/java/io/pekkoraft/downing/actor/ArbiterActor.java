@@ -153,8 +153,8 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * Requests the leadership if the leader ignores reports. A leader that runs an older release, or
-   * has downing turned off, would otherwise leave all nodes without leases.
+   * Requests the leadership if the leader ignores reports. A leader that has downing turned off
+   * would otherwise leave all nodes without leases.
    */
   private void takeOverIfUnanswered(RaftStatus own) {
     String address = leaderAddress();
@@ -168,8 +168,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
       unanswered = 0;
       LOG.warn(
           "The leader {} grants no node leases, so this member asks for the leadership. The"
-              + " leader or the network may be overloaded. If not, check the leader's version and"
-              + " its {}.",
+              + " leader or the network may be overloaded. If not, check the leader's {}.",
           leader,
           DowningSettings.MODE);
       groups.askToHandOver().accept(address, own.node());

@@ -27,8 +27,10 @@ public final class DowningSerializer extends FrameSerializer {
   private static final byte VERDICT = 2;
   private static final int MAX_ADDRESS_BYTES = CoordinationLimits.MAX_SESSION_NAME_BYTES;
   private static final int MAX_TEXT_BYTES = 1024;
+
+  /** In the order of their codes, which begin at 1. */
   private static final List<HandOff> HAND_OFFS =
-      List.of(HandOff.UNKNOWN, HandOff.OPEN, HandOff.OVERDUE, HandOff.COMPLETE);
+      List.of(HandOff.OPEN, HandOff.OVERDUE, HandOff.COMPLETE);
 
   public DowningSerializer() {
     super(1_746_203_941, "downing", 'd', 1, "downing message");
@@ -57,11 +59,11 @@ public final class DowningSerializer extends FrameSerializer {
       writeAll(output, report.members(), Output::writeLong);
       writeAll(output, report.departed(), DowningSerializer::writeNode);
       writeAll(output, report.unreachable(), DowningSerializer::writeNode);
-      Fields.writeBoolean(output, report.canWait());
+      writeSupported(output);
       Fields.writeBoolean(output, report.hasStopped());
       writeAll(output, report.lost(), DowningSerializer::writeNode);
       writeAll(output, report.groups(), DowningSerializer::writeGroup);
-      output.writeByte(HAND_OFFS.indexOf(report.handOff()));
+      output.writeByte(HAND_OFFS.indexOf(report.handOff()) + 1);
       writeAll(output, report.margins(), DowningSerializer::writeMargin);
       writeAll(output, report.strangers(), DowningSerializer::writeNode);
       Fields.writeBoolean(output, report.isMostlyPaused());
@@ -71,7 +73,7 @@ public final class DowningSerializer extends FrameSerializer {
       Fields.writeCounter(output, "lease", verdict.leaseNanos());
       Fields.writeText(output, "refusal", verdict.refusal(), MAX_TEXT_BYTES);
       writeAll(output, verdict.expelled(), DowningSerializer::writeExpulsion);
-      Fields.writeBoolean(output, verdict.isPatient());
+      writeSupported(output);
       Fields.writeBoolean(output, verdict.isBarred());
       Fields.writeBoolean(output, verdict.holdsShards());
       writeAll(output, verdict.handedOff(), Output::writeLong);
@@ -90,52 +92,93 @@ public final class DowningSerializer extends FrameSerializer {
     ClusterNode node = readNode(input);
     byte type = input.readByte();
     return switch (type) {
-      case REPORT ->
-          new Report(
-              node,
-              epoch,
-              input.readLong(),
-              Fields.readBoolean(input, "stopped"),
-              Fields.readBoolean(input, "outage"),
-              Fields.readBoolean(input, "log decides"),
-              Fields.readBoolean(input, "failed member"),
-              Fields.readBoolean(input, "resigned") ? readCause(input) : null,
-              readAll(input, Input::readLong),
-              readAll(input, DowningSerializer::readNode),
-              readAll(input, DowningSerializer::readNode),
-              readAppended(input, "can wait"),
-              readAppended(input, "has stopped"),
-              input.end() ? List.of() : readAll(input, DowningSerializer::readNode),
-              input.end() ? List.of() : readAll(input, DowningSerializer::readGroup),
-              readHandOff(input),
-              input.end() ? List.of() : readAll(input, DowningSerializer::readMargin),
-              input.end() ? List.of() : readAll(input, DowningSerializer::readNode),
-              readAppended(input, "mostly paused"));
-      case VERDICT ->
-          new Verdict(
-              node,
-              epoch,
-              input.readLong(),
-              Fields.readCounter(input, "lease"),
-              Fields.readText(input, "refusal", MAX_TEXT_BYTES),
-              readAll(input, in -> new Expulsion(readNode(in), readCause(in))),
-              readAppended(input, "patient"),
-              readAppended(input, "barred"),
-              readAppended(input, "holds shards"),
-              input.end() ? List.of() : readAll(input, Input::readLong),
-              input.end() ? List.of() : readAll(input, Input::readLong));
+      case REPORT -> readReport(input, node, epoch);
+      case VERDICT -> readVerdict(input, node, epoch);
       default -> throw new MalformedBytesException("no downing message has the type " + type);
     };
   }
 
-  /** Reads a flag that older releases do not send. A missing flag is false. */
-  private static boolean readAppended(Input input, String what) {
-    return !input.end() && Fields.readBoolean(input, what);
+  private static Report readReport(Input input, ClusterNode node, long epoch) {
+    long sentNanos = input.readLong();
+    boolean lacksLease = Fields.readBoolean(input, "stopped");
+    boolean hadOutage = Fields.readBoolean(input, "outage");
+    boolean logDecides = Fields.readBoolean(input, "log decides");
+    boolean hasFailedMember = Fields.readBoolean(input, "failed member");
+    Cause resigned = Fields.readBoolean(input, "resigned") ? readCause(input) : null;
+    List<Long> members = readAll(input, Input::readLong);
+    List<ClusterNode> departed = readAll(input, DowningSerializer::readNode);
+    List<ClusterNode> unreachable = readAll(input, DowningSerializer::readNode);
+    readSupported(input);
+    return new Report(
+        node,
+        epoch,
+        sentNanos,
+        lacksLease,
+        hadOutage,
+        logDecides,
+        hasFailedMember,
+        resigned,
+        members,
+        departed,
+        unreachable,
+        Fields.readBoolean(input, "has stopped"),
+        readAll(input, DowningSerializer::readNode),
+        readAll(input, DowningSerializer::readGroup),
+        readHandOff(input),
+        readAll(input, DowningSerializer::readMargin),
+        readAll(input, DowningSerializer::readNode),
+        Fields.readBoolean(input, "mostly paused"));
+  }
+
+  private static Verdict readVerdict(Input input, ClusterNode node, long epoch) {
+    long echoNanos = input.readLong();
+    long leaseNanos = Fields.readCounter(input, "lease");
+    String refusal = Fields.readText(input, "refusal", MAX_TEXT_BYTES);
+    List<Expulsion> expelled = readAll(input, in -> new Expulsion(readNode(in), readCause(in)));
+    readSupported(input);
+    boolean isBarred = Fields.readBoolean(input, "barred");
+    requireSupported(!input.end());
+    return new Verdict(
+        node,
+        epoch,
+        echoNanos,
+        leaseNanos,
+        refusal,
+        expelled,
+        isBarred,
+        Fields.readBoolean(input, "holds shards"),
+        readAll(input, Input::readLong),
+        readAll(input, Input::readLong));
+  }
+
+  /** Writes the flag without which a process of 0.6.0 would use much shorter timeouts. */
+  private static void writeSupported(Output output) {
+    Fields.writeBoolean(output, true);
+  }
+
+  private static void readSupported(Input input) {
+    requireSupported(!input.end() && Fields.readBoolean(input, "supported"));
+  }
+
+  /**
+   * Refuses a message that an unsupported release has sent or relayed, or that warns of a member of
+   * such a release. That release may expel a node too early, so no lease may come of the message.
+   */
+  private static void requireSupported(boolean isSupported) {
+    if (!isSupported) {
+      throw new MalformedBytesException(
+          "a process of the Cluster runs a release before 0.6.0. Upgrade all processes to 0.6.0"
+              + " first, or stop them all for the upgrade");
+    }
   }
 
   private static HandOff readHandOff(Input input) {
     int code = input.end() ? 0 : input.readByteUnsigned();
-    return code < HAND_OFFS.size() ? HAND_OFFS.get(code) : HandOff.UNKNOWN;
+    requireSupported(code != 0);
+    if (code > HAND_OFFS.size()) {
+      throw new MalformedBytesException("no handoff has the code " + code);
+    }
+    return HAND_OFFS.get(code - 1);
   }
 
   private static void writeMargin(Output output, Margin margin) {

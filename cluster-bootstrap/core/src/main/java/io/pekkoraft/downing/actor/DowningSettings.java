@@ -50,15 +50,11 @@ public record DowningSettings(
     }
     CoordinationSettings group = CoordinationSettings.of(config.getConfig("pekko-raft"));
     Duration election = group.electionTimeout();
-    long stopAfterNanos = nanos(config, STOP_AFTER, election);
     DowningTimes times =
         new DowningTimes(
             election.toNanos(),
             group.handlerGrace().toNanos(),
-            stopAfterNanos,
-            SettingOrigins.isDefault(config, STOP_AFTER)
-                ? Math.min(stopAfterNanos, DowningTimes.SHORT_NANOS)
-                : stopAfterNanos,
+            nanos(config, STOP_AFTER, election),
             nanos(config, "pekko-raft.downing.heal-within", election),
             group.driftBound());
     return new DowningSettings(

@@ -14,7 +14,6 @@ import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,14 +89,6 @@ class ClusterIncludeTest {
   void a_downed_process_exits_unless_the_shutdown_settings_prevent_it(
       String setting, boolean exits) {
     assertThat(ProcessExit.isWanted(load(INCLUDE + setting))).isEqualTo(exits);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"'', 1", "pekko-raft.downing.stop-after = 45 s, 45"})
-  void the_stop_after_time_assumed_for_older_releases_is_one_second_unless_it_is_configured(
-      String setting, long seconds) {
-    DowningSettings settings = Objects.requireNonNull(DowningSettings.of(load(INCLUDE + setting)));
-    assertThat(settings.times().olderStopAfterNanos()).isEqualTo(seconds * 1_000_000_000);
   }
 
   @Test

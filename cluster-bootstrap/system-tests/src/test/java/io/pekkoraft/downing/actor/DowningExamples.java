@@ -44,7 +44,6 @@ public final class DowningExamples {
                     List.of(),
                     List.of(B),
                     true,
-                    true,
                     List.of(B),
                     List.of(new Group(VOTERS, null), new Group(VOTERS, NodeId.of("a"))),
                     HandOff.OVERDUE,
@@ -65,7 +64,6 @@ public final class DowningExamples {
                     List.of(),
                     List.of(B),
                     List.of(),
-                    true,
                     false,
                     List.of(),
                     List.of(),
@@ -74,13 +72,9 @@ public final class DowningExamples {
                     List.of(),
                     false)),
         "downing lease",
-            bytes(
-                new Verdict(
-                    A, -9, -1, 400, "", expelled, true, false, true, List.of(8L), List.of())),
+            bytes(new Verdict(A, -9, -1, 400, "", expelled, false, true, List.of(8L), List.of())),
         "downing refusal",
-            bytes(
-                new Verdict(
-                    A, -9, 1, 0, "no", List.of(), false, true, false, List.of(), List.of(-7L))));
+            bytes(new Verdict(A, -9, 1, 0, "no", List.of(), true, false, List.of(), List.of(-7L))));
   }
 
   private static byte[] bytes(DowningMessage message) {
