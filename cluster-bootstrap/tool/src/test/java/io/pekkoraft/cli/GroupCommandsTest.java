@@ -6,10 +6,14 @@ import static io.pekkoraft.cli.MockNodes.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cli.admin.JsonFields;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,6 +43,77 @@ class GroupCommandsTest {
             "b  follower  term 2  leader a",
             "c  follower  term 2  leader a");
     assertThat(raft("why c").done()).isEqualTo("c explains\n");
+  }
+
+  @Test
+  void a_single_address_limits_status_why_and_snapshot_to_that_node() {
+    nodes.on("c GET /status", nodes.status("c", ",'reason':'c is slow'"));
+    nodes.on("POST /snapshot", "200 {'index':9}");
+    assertThat(raft("status").done()).isEqualTo("b  follower  term 2  leader a\n");
+    assertThat(raft("why").done()).isEqualTo("b explains\n");
+    assertThat(raft("snapshot").done()).isEqualTo("b  has a snapshot up to entry 9\n");
+  }
+
+  @Test
+  void the_local_cluster_includes_members_that_its_file_does_not_list(@TempDir Path data)
+      throws IOException {
+    Files.writeString(
+        data.resolve("cluster.conf"),
+        "pekko-raft.node.members = [{ id = c, host = \"127.0.0.1\", port = 1, http-port = %s }]"
+            .formatted(nodes.address("c").replaceFirst(".*:", "")));
+    nodes.on("b GET /status", nodes.status("b", ",'reason':'b is slow'"));
+    assertThat(Run.raft("status", "--data", data, "--timeout=1m").done().lines())
+        .map(line -> line.substring(0, 1))
+        .containsExactly("a", "b", "c");
+    assertThat(Run.raft("why", "--data", data, "--timeout=1m").done().lines())
+        .containsExactly("a explains", "b says: b is slow");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"status", "snapshot", "why", "incident", "add d --wait 0"})
+  void a_command_names_the_address_that_does_not_answer(String command) {
+    nodes.on("GET /status", HANG_UP);
+    assertThat(raft(command).endsWith(1).out()).contains(nodes.address("b"));
+  }
+
+  @Test
+  void the_why_command_gives_up_on_a_frozen_node_early_and_says_so() {
+    nodes.on("b GET /status", FREEZE);
+    assertThat(Run.raft("why", "--node", nodes.address("b")).endsWith(1).out())
+        .startsWith("no node answers")
+        .contains(nodes.address("b") + " was silent for 1.5 s", "--timeout");
+  }
+
+  @Test
+  void a_usage_error_names_the_command() {
+    assertThat(raft("why x").endsWith(2).out()).startsWith("raft why: there is no x among [");
+  }
+
+  @Test
+  void members_prints_a_table() {
+    assertThat(raft("members").done().lines())
+        .hasSize(4)
+        .startsWith(
+            "id       part     log                  has applied  at                     HTTP",
+            "a        leads    has all              9            a:1                    "
+                + nodes.address("a"));
+  }
+
+  @Test
+  void load_shows_its_progress_and_checks_the_members_in_the_order_of_their_ids(@TempDir Path data)
+      throws IOException {
+    Path keys = Files.writeString(data.resolve("keys"), "k\n");
+    nodes.on("POST /kv", "200 {'index':9}");
+    nodes.on("PUT /kv/k", "204 ");
+    nodes.on("GET /kv-local", "200 k\tbGluZSAx\n");
+    Run run = raft("load --file " + keys);
+    assertThat(run.done().lines())
+        .endsWith(
+            "  a: 1 of 1",
+            "  b: 1 of 1",
+            "  c: 1 of 1",
+            "OK: all 1 keys are on each of the 3 nodes");
+    assertThat(run.err()).contains("[" + "#".repeat(30) + "] 1 of 1");
   }
 
   @Test
@@ -142,14 +217,14 @@ class GroupCommandsTest {
         problem(504, "Indeterminate", "unknown"),
         problem(503, "NoLiveMajority", "no"));
     Run run = raft("remove c").endsWith(1);
-    assertThat(run.out().lines())
-        .containsExactly("waiting: because", "outcome unknown (see raft members): because");
+    assertThat(run.err()).isEqualTo("waiting: because\n");
+    assertThat(run.out()).isEqualTo("outcome unknown (see raft members): because\n");
 
     nodes.on(
         "DELETE /members/c",
         problem(504, "Indeterminate", "unknown"),
         problem(404, "NotFound", "no"));
-    assertThat(raft("remove c").done()).endsWith("c is no member any more\n");
+    assertThat(raft("remove c").done()).isEqualTo("c is no member any more\n");
   }
 
   @ParameterizedTest

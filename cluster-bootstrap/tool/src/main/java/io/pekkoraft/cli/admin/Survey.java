@@ -158,16 +158,6 @@ public record Survey(List<Node> nodes) {
         .reduce(words, (said, advice) -> said + "; " + advice);
   }
 
-  /**
-   * Like {@link #noAnswer}, but with a shorter message that does not list the nodes. Earlier
-   * releases printed this message.
-   */
-  public RequestFailedException briefNoAnswer() {
-    boolean isOneAddress = nodes.size() == 1 && nodes.get(0).id().isEmpty();
-    return noAnswer()
-        .withDetail(advised(isOneAddress ? "no node answers there" : "no node answers", nodes));
-  }
-
   /** Returns the failure of a command to which no node has answered. */
   public RequestFailedException noAnswer() {
     RequestFailedException worst =

@@ -33,7 +33,6 @@ public final class Console {
   private final InputStream in;
   private final PrintStream out;
   private final PrintStream err;
-  private PrintStream progressStream;
   private boolean json;
   private boolean printsData;
   private String progress = "";
@@ -44,13 +43,11 @@ public final class Console {
     this.in = in;
     this.out = new PrintStream(out, true, UTF_8);
     this.err = new PrintStream(err, true, UTF_8);
-    this.progressStream = this.err;
   }
 
   synchronized Console forCommand(Subcommand command) {
     json = command.json;
     printsData = command.printsData();
-    progressStream = command.printsProgress() && !json ? out : err;
     return this;
   }
 
@@ -131,15 +128,18 @@ public final class Console {
     return Subcommand.NOT_DONE;
   }
 
-  /** Prints a progress line. On a terminal, it replaces the previous progress line. */
+  /**
+   * Prints a progress line on standard error. On a terminal, it replaces the previous progress
+   * line.
+   */
   public synchronized void progress(String text) {
     String line = Printable.of(text);
     if (line.equals(progress)) {
       return;
     }
     clearProgress();
-    progressStream.print(terminal ? line : line + System.lineSeparator());
-    progressStream.flush();
+    err.print(terminal ? line : line + System.lineSeparator());
+    err.flush();
     progress = line;
   }
 
@@ -177,8 +177,8 @@ public final class Console {
   /** Erases the progress line on a terminal. */
   public synchronized void clearProgress() {
     if (terminal && !progress.isEmpty()) {
-      progressStream.print("\r" + " ".repeat(progress.length()) + "\r");
-      progressStream.flush();
+      err.print("\r" + " ".repeat(progress.length()) + "\r");
+      err.flush();
     }
     progress = "";
   }

@@ -59,10 +59,7 @@ public final class Launcher {
       List<CommandLine> path = parsed.asCommandLineList();
       CommandSpec chosen = path.get(path.size() - 1).getCommandSpec();
       if (chosen.userObject() instanceof Subcommand subcommand) {
-        return run(
-            subcommand,
-            subcommand.nameInErrors(chosen.qualifiedName()),
-            console.forCommand(subcommand));
+        return run(subcommand, chosen.qualifiedName(), console.forCommand(subcommand));
       }
       console.err().print(line.getUsageMessage());
     } catch (ParameterException wrong) {

@@ -42,17 +42,4 @@ public abstract class Subcommand {
   protected boolean printsData() {
     return false;
   }
-
-  /**
-   * Returns whether progress goes to standard output. Some commands print it there for
-   * compatibility with earlier releases.
-   */
-  protected boolean printsProgress() {
-    return false;
-  }
-
-  /** Returns the name that prefixes a usage error. */
-  protected String nameInErrors(String qualifiedName) {
-    return qualifiedName;
-  }
 }

@@ -214,7 +214,7 @@ final class Change {
     boolean attemptOnce() {
       survey = group.survey();
       if (survey.answering().isEmpty()) {
-        failure = survey.briefNoAnswer().after(failure);
+        failure = survey.noAnswer().after(failure);
       }
       for (Node node : survey.leaderFirst()) {
         try {

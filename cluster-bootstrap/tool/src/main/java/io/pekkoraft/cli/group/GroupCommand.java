@@ -97,23 +97,9 @@ abstract class GroupCommand extends Subcommand {
     return Duration.ofSeconds(1);
   }
 
-  @Override
-  protected String nameInErrors(String qualifiedName) {
-    return "raft";
-  }
-
   /** Returns whether the user has named one node by its HTTP address. */
   boolean isOneNode() {
     return member.isEmpty() && nodes.isOneNode();
-  }
-
-  /**
-   * Returns whether the nodes' HTTP addresses were given as a list or in an environment variable.
-   * Release 0.2.0 supported neither, so in these cases the output need not be compatible with that
-   * release.
-   */
-  boolean isAddressList(Console console) {
-    return member.isEmpty() && !nodes.isOneNode() && !nodes.addresses(console).isEmpty();
   }
 
   /**
@@ -132,7 +118,7 @@ abstract class GroupCommand extends Subcommand {
   static Survey survey(Group group) {
     Survey survey = group.survey();
     if (survey.answering().isEmpty()) {
-      throw survey.briefNoAnswer();
+      throw survey.noAnswer();
     }
     return survey;
   }

@@ -72,8 +72,7 @@ public final class IncidentCommand extends GroupCommand {
     Map<String, RequestFailedException> failures = new TreeMap<>();
     survey.nodes().stream()
         .filter(node -> !node.answers() && !survey.isNonMember(node.id()))
-        .forEach(node ->
-            failures.put(isOneNode() && node.id().isEmpty() ? "it" : node.name(), node.failure()));
+        .forEach(node -> failures.put(node.name(), node.failure()));
     List<Node> members =
         survey.answering().stream().filter(node -> !survey.isNonMember(node.id())).toList();
     for (AdminReply<String> answer : AdminReply.ofAll(members, Admin::record)) {

@@ -83,13 +83,6 @@ public final class MemberChanges {
     }
   }
 
-  abstract static class ChangeCommand extends GroupCommand {
-    @Override
-    protected boolean printsProgress() {
-      return true;
-    }
-  }
-
   /** {@code raft add}. */
   @Command(
       name = "add",
@@ -101,7 +94,7 @@ public final class MemberChanges {
             + " journal partitions again."
       },
       footer = {"  raft add d", "  raft add d --learner"})
-  public static final class Add extends ChangeCommand {
+  public static final class Add extends GroupCommand {
     @Parameters(paramLabel = "ID", description = "The new member.")
     String id = "";
 
@@ -181,7 +174,7 @@ public final class MemberChanges {
             + " nodes."
       },
       footer = {"  raft remove d", "  raft remove d --member 10.0.0.1:2551"})
-  public static final class Remove extends ChangeCommand {
+  public static final class Remove extends GroupCommand {
     @Parameters(paramLabel = "ID", description = "The member.")
     String id = "";
 
@@ -214,7 +207,7 @@ public final class MemberChanges {
             + " Automatically placed journal partitions move to other nodes."
       },
       footer = "  raft replace a e")
-  public static final class Replace extends ChangeCommand {
+  public static final class Replace extends GroupCommand {
     @Parameters(index = "0", paramLabel = "OLD", description = "The member to remove.")
     String old = "";
 
@@ -292,7 +285,7 @@ public final class MemberChanges {
             + " member."
       },
       footer = {"  raft transfer", "  raft transfer b"})
-  public static final class Transfer extends ChangeCommand {
+  public static final class Transfer extends GroupCommand {
     @Parameters(
         arity = "0..1",
         paramLabel = "ID",

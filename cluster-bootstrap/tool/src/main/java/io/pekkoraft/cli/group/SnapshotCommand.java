@@ -53,7 +53,7 @@ public final class SnapshotCommand extends GroupCommand {
         Map.of("snapshots", rows),
         rows.stream()
             .map(row ->
-                (isOneNode() ? "it" : row.id())
+                row.id()
                     + "  "
                     + (row.index() == null
                         ? row.error()

@@ -20,14 +20,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code raft status}. Without {@code --check}, it exits with 0 even if the group has no majority,
- * because existing scripts rely on that.
+ * {@code raft status}. Without {@code --check}, it exits with 0 even if the group has no majority.
  */
 @Command(
     name = "status",
     description = {
       "Show the role, the term and the leader of each node; --json adds the nodes' versions.",
-      "It shows the node given with --node, or the nodes of the local cluster.",
+      "It shows all members, sorted by id. If a single --node is given, it shows that node.",
       "The exit code is 0 if any node answers. With --check it is 0 only if a write can succeed."
     },
     footer = {"  raft status --all --node 10.0.0.1:8080", "  raft status --check --json"})
@@ -40,8 +39,7 @@ public final class StatusCommand extends GroupCommand {
   @Option(
       names = "--all",
       description =
-          "Show all members, sorted by id. Implied by --check, by --json, and by several --node"
-              + " addresses.")
+          "Show all members, even if a single --node is given. Implied by --check and --json.")
   boolean all;
 
   /**
@@ -85,27 +83,24 @@ public final class StatusCommand extends GroupCommand {
    * @param verdicts the collection to which the group's health is added if {@code --check} is given
    */
   private GroupView view(Console console, Group group, Collection<Health> verdicts) {
-    return all || check || console.isJson() || isAddressList(console)
+    return all || check || console.isJson() || !isOneNode()
         ? ofAll(group.survey(), verdicts)
-        : ofListed(group.surveyUntil(node -> isOneNode()));
+        : ofNamed(group.surveyUntil(Node::named));
   }
 
-  private static Row row(String id, Node node, Survey survey) {
+  private static Row row(Node node, Survey survey) {
     String error = node.answers() ? "" : survey.silence(node);
-    return new Row(id, node.admin().address(), node.status().orElse(null), error);
+    return new Row(node.name(), node.admin().address(), node.status().orElse(null), error);
   }
 
-  private GroupView ofListed(Survey survey) {
-    List<String> lines =
-        listed(survey).stream()
-            .map(node -> row(isOneNode() ? "it" : node.name(), node, survey).inWords())
-            .toList();
+  private static GroupView ofNamed(Survey survey) {
+    List<String> lines = survey.named().stream().map(node -> row(node, survey).inWords()).toList();
     return new GroupView(Map.of(), lines, !survey.answering().isEmpty());
   }
 
   private GroupView ofAll(Survey survey, Collection<Health> verdicts) {
     Map<String, Row> rows = new TreeMap<>();
-    survey.nodes().forEach(node -> rows.put(node.name(), row(node.name(), node, survey)));
+    survey.nodes().forEach(node -> rows.put(node.name(), row(node, survey)));
     survey.leaderFirst().stream()
         .limit(1)
         .flatMap(node -> node.status().orElseThrow().members().stream())

@@ -67,16 +67,16 @@ public final class WhyCommand extends GroupCommand {
    * @param events the number of recent events to show in the text output
    */
   private GroupView view(Console console, Group group, int events) {
-    boolean showsAll = console.isJson() || isAddressList(console);
+    boolean showsAll = console.isJson() || !isOneNode();
     Survey survey =
         member.isEmpty()
             ? group.surveyUntil(
-                node -> !showsAll && isOneNode() && id.isEmpty(),
+                node -> !showsAll && id.isEmpty(),
                 Collections.max(List.of(FIRST_ANSWER, nodes.timeout(FIRST_ANSWER))))
             : group.survey();
-    List<Node> shown = showsAll ? survey.nodes() : listed(survey);
+    List<Node> shown = showsAll ? survey.nodes() : survey.named();
     if (survey.answering().isEmpty() && survey.node(id).isEmpty()) {
-      return failed(survey.briefNoAnswer());
+      return failed(survey.noAnswer());
     }
     List<Node> asked = asked(console, survey, shown);
     if (!asked.get(0).answers()) {
@@ -125,7 +125,7 @@ public final class WhyCommand extends GroupCommand {
 
   private List<Node> asked(Console console, Survey survey, List<Node> shown) {
     if (!id.isEmpty()) {
-      List<String> ids = (isOneNode() ? survey.nodes() : shown).stream().map(Node::name).toList();
+      List<String> ids = survey.nodes().stream().map(Node::name).toList();
       return List.of(
           survey
               .node(id)

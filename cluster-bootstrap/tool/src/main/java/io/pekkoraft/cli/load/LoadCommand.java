@@ -62,11 +62,6 @@ public final class LoadCommand extends Subcommand {
   }
 
   @Override
-  protected boolean printsProgress() {
-    return true;
-  }
-
-  @Override
   protected int run(Console console) throws IOException, InterruptedException {
     Group group = nodes.group(console, NodeClient.TIMEOUT);
     Survey survey = awaitAnswer(console, group);
