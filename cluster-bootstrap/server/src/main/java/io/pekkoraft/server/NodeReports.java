@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * Reports the usage of the server's limits in {@code raft why} and in the metrics, and the size of
  * its data on the status page. The usage is sent as entries of the list {@code Explanation.queues}.
- * It therefore needs no message type of its own, and members that run release 0.2.0 can read it.
+ * It therefore needs no message type of its own.
  */
 final class NodeReports {
   private NodeReports() {}

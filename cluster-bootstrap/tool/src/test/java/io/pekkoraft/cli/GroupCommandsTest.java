@@ -156,31 +156,21 @@ class GroupCommandsTest {
   }
 
   @Test
-  void health_fails_if_the_leader_has_stopped_applying() {
-    nodes.on("a GET /status", nodes.status("a", ",'stopped':{'index':7},'reason':'it threw'"));
-    assertThat(raft("health").endsWith(1).out()).contains("Stopped: writes fail", "a: it threw");
-  }
+  void health_asks_the_next_member_if_the_leader_does_not_report_it() {
+    nodes.on("a GET /health", problem(503, "Stopping", "no"));
+    assertThat(raft("health").done()).startsWith("Healthy.");
+    assertThat(nodes.requests("GET /health"))
+        .extracting(MockNodes.Request::node)
+        .containsExactly("a", "b");
 
-  @Test
-  void health_fails_if_a_member_has_a_problem_and_the_leader_applies_no_pending_entry() {
-    nodes.on("a GET /status", nodes.status("a", ",'lastIndex':12"));
-    nodes.on("b GET /status", nodes.status("b", ",'reason':'the disk hangs'"));
+    nodes.on("GET /health", HANG_UP);
     assertThat(raft("health").endsWith(1).out())
-        .startsWith("Stalled: writes fail")
-        .contains("b: the disk hangs");
+        .startsWith("No member answers")
+        .contains("a: because", "b: does not answer");
   }
 
   @Test
-  void health_succeeds_if_a_member_has_a_problem_and_the_leader_goes_on_applying() {
-    String before = nodes.status("a", ",'lastIndex':12");
-    String after = before.replace("'appliedIndex':9", "'appliedIndex':10");
-    nodes.on("a GET /status", before, before, after); // The first request only finds the members.
-    nodes.on("b GET /status", nodes.status("b", ",'reason':'the disk hangs'"));
-    assertThat(raft("health").done()).startsWith("Writes succeed, but b needs attention");
-  }
-
-  @Test
-  void health_shows_the_leaders_own_health_report_if_there_is_one() {
+  void health_shows_the_leaders_own_health_report() {
     nodes.on(
         "a GET /health",
         "503 {'level':'failing','writable':false,'headline':'Full','detail':'Delete.','problems':[{'members':['a','b'],'text':'no"

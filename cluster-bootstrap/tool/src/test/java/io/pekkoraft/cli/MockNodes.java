@@ -19,10 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/**
- * Mock HTTP servers that behave like nodes of an older release, unless a test overrides their
- * responses.
- */
+/** Mock HTTP servers that behave like healthy nodes, unless a test overrides their responses. */
 final class MockNodes implements AutoCloseable {
   /** Makes the mock close the connection without responding. */
   static final String HANG_UP = "hang up";
@@ -122,6 +119,7 @@ final class MockNodes implements AutoCloseable {
     return switch (route) {
       case "GET /status" -> status(id, "");
       case "GET /members" -> "200 {'changing':false,'members':" + members() + "}";
+      case "GET /health" -> health();
       case "GET /why" ->
           "200 {'node':'%s','summary':'%<s explains','members':[],'requests':[],'refusedVotes':[],'changes':[]}"
               .formatted(id);
@@ -140,6 +138,13 @@ final class MockNodes implements AutoCloseable {
             leader.isEmpty() ? "null" : "{'id':'" + leader + "','http':'" + address(leader) + "'}",
             members(),
             more);
+  }
+
+  private String health() {
+    return leader.isEmpty()
+        ? "503 {'level':'failing','writable':false,'headline':'No leader: writes fail'}"
+        : "200 {'level':'healthy','writable':true,'headline':'Healthy','detail':'%s leads.'}"
+            .formatted(leader);
   }
 
   private String members() {

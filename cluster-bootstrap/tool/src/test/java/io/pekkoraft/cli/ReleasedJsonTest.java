@@ -1,6 +1,5 @@
 package io.pekkoraft.cli;
 
-import static io.pekkoraft.cli.MockNodes.HANG_UP;
 import static io.pekkoraft.cli.MockNodes.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,43 +48,13 @@ class ReleasedJsonTest {
   }
 
   @Test
-  void health_derived_from_the_statuses_lists_the_problem_of_each_node_separately() {
-    nodes.on("a GET /status", nodes.status("a", ",'reason':'slow'"));
-    nodes.on("b GET /status", nodes.status("b", ",'reason':'slow'"));
-    assertThat(json("health", 0))
-        .isEqualTo(
-            """
-            {'detail':'a leads.','headline':'Writes succeed, but a and b need attention',\
-            'level':'degraded','problems':[{'members':['a'],'text':'slow'},\
-            {'members':['b'],'text':'slow'}],'writable':true}
-            """);
-  }
-
-  @Test
-  void health_reports_no_group_if_all_nodes_are_forming_or_removed() {
-    nodes.on("a GET /status", nodes.status("a", ",'removed':true,'reason':'removed'"));
-    nodes.on("b GET /status", "200 {'node':'b','role':'FORMING','reason':'it waits'}");
-    nodes.on("b GET /members", problem(503, "NoLeader", "no"));
-    assertThat(json("health", 1))
-        .isEqualTo(
-            """
-            {'detail':'No node that answers is a member of a group.',\
-            'headline':'No group: writes fail','level':'failing','problems':[\
-            {'members':['a'],'text':'removed'},{'members':['b'],'text':'it waits'}],\
-            'writable':false}
-            """);
-  }
-
-  @Test
-  void health_asks_the_followers_if_the_leader_stops_answering_during_the_command() {
-    nodes.on("a GET /members", HANG_UP);
-    assertThat(json("health", 0)).contains("'headline':'The leader a does not answer'");
-  }
-
-  @Test
-  void health_takes_the_member_list_from_the_leader() {
-    nodes.leader = "b";
-    nodes.on("a GET /members", "200 {'members':[{'id':'a','address':'','votes':true}]}");
-    assertThat(json("health", 0)).contains("'detail':'b leads. All voters answer, but");
+  void a_health_report_has_the_released_fields_and_no_others() {
+    String fields =
+        """
+        'detail':'a leads.','headline':'Writes succeed, but b needs attention',\
+        'level':'degraded','problems':[{'members':['b'],'text':'slow'}],'writable':true\
+        """;
+    nodes.on("GET /health", "200 {" + fields + ",'later':1}");
+    assertThat(json("health", 0)).isEqualTo("{" + fields + "}\n");
   }
 }

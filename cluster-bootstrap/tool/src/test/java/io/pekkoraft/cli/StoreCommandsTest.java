@@ -19,8 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class StoreCommandsTest {
-  private static final String UPGRADED = ",'version':'1.0'";
-
   private final MockNodes nodes = new MockNodes("a", "b");
 
   @AfterEach
@@ -61,17 +59,21 @@ class StoreCommandsTest {
   }
 
   @Test
-  void list_and_delete_respect_the_prefix_on_a_node_of_an_older_release() {
-    nodes.on("GET /kv-local", "200 a\tMQ==\np/%0A\t/w==\np/2\tMg==\nq\tMw==\n");
-    nodes.on("DELETE /kv", problem(405, "MethodNotAllowed", "no"));
-    nodes.on("DELETE /kv/p/\n", "204 ");
-    nodes.on("DELETE /kv/p/2", "204 ");
+  void a_list_quotes_control_characters_and_does_not_print_binary_values() {
+    nodes.on("GET /kv-local", "200 p/%0A\t/w==\np/2\tMg==\n");
     assertThat(raft("list p/ --values").done().lines())
         .containsExactly("\"p/\\n\"\t(1 bytes)", "p/2\t2");
+    assertThat(nodes.requests("GET /kv-local?prefix=p%2F")).hasSize(1);
+  }
+
+  @Test
+  void a_deletion_by_prefix_waits_for_a_node_that_is_catching_up() {
+    nodes.on("DELETE /kv", problem(409, "Rejected", "no"), "200 {'deleted':2}");
     assertThat(raft("delete --prefix p/").done()).isEqualTo("2 deleted\n");
-    assertThat(nodes.requests("DELETE /kv/"))
-        .extracting(Request::line)
-        .containsExactly("DELETE /kv/p%2F%0A", "DELETE /kv/p%2F2");
+
+    nodes.on("DELETE /kv", problem(409, "Rejected", "no"));
+    assertThat(raft("delete --prefix p/ --wait 0").endsWith(1).err())
+        .endsWith("not done: because\n");
   }
 
   @Test
@@ -85,8 +87,7 @@ class StoreCommandsTest {
         "200 {'key':'k','value':'1','cursor':'1-5-1'}\n{'key':'l','val",
         problem(503, "NoLeader", "no"));
     nodes.on("b GET /watch/m", "200 {'key':'l','value':null,'cursor':'1-6'}\n");
-    nodes.on("a GET /status", nodes.status("a", UPGRADED));
-    nodes.on("b GET /status", HANG_UP, nodes.status("b", UPGRADED));
+    nodes.on("b GET /status", HANG_UP, nodes.status("b", ""));
     Run run =
         Run.raft(
             "watch",
@@ -113,23 +114,9 @@ class StoreCommandsTest {
 
   @Test
   void a_watch_ends_when_the_changes_after_its_cursor_are_no_longer_kept() {
-    nodes.on("a GET /status", nodes.status("a", UPGRADED));
     nodes.on("GET /watch/m", "200 {'outcome':'Forgotten','cursor':'1-2'}\n");
     assertThat(raft("watch --map m --cursor 1-2").endsWith(1).err())
         .contains("after 1-2", "--existing");
-  }
-
-  @Test
-  void a_watch_uses_only_upgraded_nodes_because_the_others_have_no_cursors() {
-    nodes.on("a GET /map/m", "200 {'entries':[],'revision':4,'more':false}");
-    nodes.on("a GET /watch/m", "200 {'key':'k','value':'1','revision':5}\n");
-    assertThat(raft("watch --map m").endsWith(1).err()).contains("upgrade");
-
-    nodes.on("b GET /status", nodes.status("b", UPGRADED));
-    nodes.on("b GET /map/m", "200 {'entries':[],'cursor':'1-4','more':false}");
-    nodes.on("b GET /watch/m", "200 {'key':'k','value':'1','cursor':'1-5'}\n");
-    assertThat(raft("watch --map m --existing --count 1").done()).isEqualTo("put\tk\t1\n");
-    assertThat(nodes.requests("GET /watch")).singleElement().asString().contains("cursor=1-4");
   }
 
   @Test
@@ -144,25 +131,23 @@ class StoreCommandsTest {
   }
 
   @Test
-  void releasing_a_lock_is_retried_without_the_token_if_an_older_node_rejects_the_token() {
+  void a_lock_is_released_by_its_token() {
     nodes.on("POST /locks/l", "200 {'token':7}");
-    nodes.on("DELETE /locks/l", problem(400, "Malformed", "no"), "204 ");
+    nodes.on("DELETE /locks/l", "204 ");
     assertThat(raft("lock l --ttl 1h -- test -- = --").endsWith(0).err()).isEmpty();
     assertThat(nodes.requests("DELETE"))
         .extracting(request -> request.line().endsWith("&token=7"))
-        .containsExactly(true, false);
+        .containsExactly(true);
   }
 
   @Test
-  void
-      a_lock_waiter_keeps_its_queue_position_between_requests_unless_the_node_runs_an_older_release() {
-    String held = problem(409, "Held", "no");
-    nodes.on("POST /locks/l", held, problem(400, "Malformed", "no"), held, "200 {'token':7}");
+  void a_lock_waiter_keeps_its_queue_position_between_requests() {
+    nodes.on("POST /locks/l", problem(409, "Held", "no"), "200 {'token':7}");
     nodes.on("DELETE /locks/l", "204 ");
     raft("lock l --ttl 1h -- true").endsWith(0);
     assertThat(nodes.requests("POST"))
         .extracting(request -> request.line().contains("&queue=15000ms"))
-        .containsExactly(true, true, false, true, false); // the last request renews the lock
+        .containsExactly(true, true, false); // the last request renews the lock
   }
 
   @Test

@@ -66,7 +66,7 @@ final class NodesRule {
         && (node.inCluster() || own.containsKey(node.address()))) {
       return judge(node, condition);
     } else if (answer instanceof RemoteAnswer.Groups) {
-      return row(node, State.UNKNOWN, "it is starting, or runs a release before 0.5.0");
+      return row(node, State.UNKNOWN, "it is starting");
     } else if (errors.containsKey(node.address())) {
       return row(node, State.NOT_READY, "it cannot be asked: " + errors.get(node.address()));
     } else if (node.unreachable()) {

@@ -1,8 +1,6 @@
 package io.pekkoraft.cli.admin;
 
-import io.pekkoraft.admin.health.Health;
 import io.pekkoraft.admin.members.Why;
-import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import java.io.IOException;
@@ -30,18 +28,6 @@ public interface Admin {
   Why why();
 
   Membership members();
-
-  /**
-   * Returns the health of the whole group as this member judges it; empty if the member cannot
-   * report that.
-   */
-  Optional<Health> health();
-
-  /**
-   * Returns the member's report on its own condition. If {@link #health} returns empty, the
-   * command-line tool computes the group's health from such reports.
-   */
-  Explanation report();
 
   /** Returns the member's flight record; see {@link io.pekkoraft.api.RaftGroup#record}. */
   String record();

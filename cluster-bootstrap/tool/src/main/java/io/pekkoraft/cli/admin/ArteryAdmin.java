@@ -1,6 +1,5 @@
 package io.pekkoraft.cli.admin;
 
-import io.pekkoraft.admin.health.Health;
 import io.pekkoraft.admin.members.MemberLocations;
 import io.pekkoraft.admin.members.Members;
 import io.pekkoraft.admin.members.Why;
@@ -155,13 +154,8 @@ final class ArteryAdmin implements Admin {
     return Membership.of(body(members.show()));
   }
 
-  @Override
-  public Optional<Health> health() {
-    return Optional.empty();
-  }
-
-  @Override
-  public Explanation report() {
+  /** Returns the member's report on its own condition, from which the tool judges the group. */
+  Explanation report() {
     Explanation why = await(member.why(group, timeout));
     if (why.status().group().incarnation() == 0) {
       throw RequestFailedException.refused("NoGroup", why.status().reason());

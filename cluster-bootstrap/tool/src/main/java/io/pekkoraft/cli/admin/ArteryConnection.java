@@ -202,9 +202,7 @@ public final class ArteryConnection implements AutoCloseable {
                     CompletableFuture.failedFuture(
                         new IOException(
                             groups.isEmpty()
-                                ? process
-                                    + " does not answer raft init, which needs pekko-raft 0.4.0"
-                                    + " or newer there"
+                                ? process + " does not answer raft init"
                                 : process
                                     + " has not said whether the groups were formed. Run raft"
                                     + " init again")))

@@ -7,15 +7,6 @@ import io.pekkoraft.admin.health.HealthVerdict;
 import io.pekkoraft.admin.health.HealthVerdict.Level;
 import io.pekkoraft.admin.json.Json;
 import io.pekkoraft.admin.members.Why;
-import io.pekkoraft.api.Explanation;
-import io.pekkoraft.api.MemberProgress;
-import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.api.StoppedApplying;
-import io.pekkoraft.codec.WireConditions;
-import io.pekkoraft.log.Configuration;
-import io.pekkoraft.log.GroupIdentity;
-import io.pekkoraft.log.Member;
-import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
@@ -24,12 +15,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /** Administers a server through its HTTP routes. */
 public record HttpAdmin(NodeClient client) implements Admin {
@@ -88,16 +76,15 @@ public record HttpAdmin(NodeClient client) implements Admin {
   }
 
   /**
-   * Ignores the HTTP status, because a 503 response also describes the group's health. Returns
-   * empty for older servers, which lack this route.
+   * Returns the health of the whole group as this node judges it. Ignores the HTTP status, because
+   * a 503 response also describes the group's health.
    */
-  @Override
-  public Optional<Health> health() {
-    JsonFields answer = client.exchange(client.request("/health").build()).json();
-    return answer.has("writable") ? Optional.of(health(answer)) : Optional.empty();
-  }
-
-  private static Health health(JsonFields json) {
+  Health health() {
+    Download answer = client.exchange(client.request("/health").build());
+    JsonFields json = answer.json();
+    if (!json.has("writable")) {
+      throw NodeClient.failure(answer.status(), json);
+    }
     Level level = json.text("level").equals("healthy") ? Level.HEALTHY : Level.DEGRADED;
     return new Health(
         new HealthVerdict(
@@ -106,58 +93,6 @@ public record HttpAdmin(NodeClient client) implements Admin {
             json.text("detail")),
         json.objects(
             "problems", one -> new Health.Problem(one.texts("members"), one.text("text"))));
-  }
-
-  /**
-   * Builds an explanation from {@code /members} and {@code /status}. Only the fields that a health
-   * verdict needs are filled in. The field {@code age} of the status is zero, because these routes
-   * do not report it.
-   */
-  @Override
-  public Explanation report() {
-    Membership members = members();
-    NodeStatus status = status();
-    List<Member> voters = new ArrayList<>();
-    List<Member> learners = new ArrayList<>();
-    List<MemberProgress> heard = new ArrayList<>();
-    for (Membership.Entry entry : members.members()) {
-      NodeId id = NodeId.of(entry.id());
-      switch (entry.part()) {
-        case LEADS, VOTES -> voters.add(new Member(id, 1, entry.address()));
-        case WITNESS -> voters.add(new Member(id, 1, entry.address(), true));
-        case LEARNS, LEAVES -> learners.add(new Member(id, 1, entry.address()));
-      }
-      if (entry.progress() != null && entry.progress().answers()) {
-        heard.add(new MemberProgress(id, true, 0, 0, 1, 0, Duration.ZERO));
-      }
-    }
-    RaftStatus.Role role =
-        Stream.of(RaftStatus.Role.values())
-            .filter(known -> NodeStatus.role(known.name()).equals(status.role()))
-            .findFirst()
-            .orElse(RaftStatus.Role.RECOVERING);
-    return new Explanation(
-        new RaftStatus(
-            new GroupIdentity("unknown", "unknown", 1),
-            NodeId.of(status.node()),
-            role,
-            status.term(),
-            status.leader().isEmpty() ? null : NodeId.of(status.leader()),
-            /* commitIndex= */ 0,
-            status.appliedIndex(),
-            /* durableIndex= */ 0,
-            status.lastIndex(),
-            /* firstIndex= */ 0,
-            /* snapshotIndex= */ 0,
-            new Configuration(voters, learners),
-            status.reason(),
-            status.stopped() ? new StoppedApplying(0, 0, status.reason(), "") : null,
-            heard,
-            members.autopilot(),
-            status.removed(),
-            /* age= */ Duration.ZERO,
-            /* version= */ 1,
-            WireConditions.conditions(status.reason())));
   }
 
   @Override

@@ -228,9 +228,7 @@ public final class NodeClient {
       for (String line = body.line(); line != null; line = body.line()) {
         int tab = line.indexOf('\t');
         String key = URLDecoder.decode(line.substring(0, tab), UTF_8);
-        if (key.startsWith(prefix)) { // An older node also sends keys without the prefix.
-          consumer.accept(key, Base64.getDecoder().decode(line.substring(tab + 1)));
-        }
+        consumer.accept(key, Base64.getDecoder().decode(line.substring(tab + 1)));
       }
     }
   }

@@ -4,6 +4,7 @@ import io.pekkoraft.admin.health.Health;
 import io.pekkoraft.admin.health.Health.Problem;
 import io.pekkoraft.admin.health.HealthVerdict;
 import io.pekkoraft.admin.health.Surveyor;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -96,21 +97,26 @@ public record Survey(List<Node> nodes) {
   }
 
   /**
-   * Returns the group's health as one member judges it, preferably the leader. If that member
-   * cannot report the health, this method computes the health by the same rules as a member would.
+   * Returns the group's health. Among servers, the first one that reports it decides, preferably
+   * the leader. An application has no such report, so this method judges its members by the same
+   * rules as a server would.
    */
   public Health health() {
-    if (answering().isEmpty()) {
-      return new Health(
-          HealthVerdict.NO_ANSWER,
-          nodes.stream()
-              .map(node -> new Problem(List.of(node.name()), node.failure().detail()))
-              .toList());
+    if (answering().stream().anyMatch(node -> node.admin() instanceof ArteryAdmin)) {
+      return derivedHealth();
     }
-    return AdminReply.values(AdminReply.ofAll(leaderFirst().subList(0, 1), Admin::health)).stream()
-        .flatMap(Optional::stream)
-        .findFirst()
-        .orElseGet(this::derivedHealth);
+    Map<String, RequestFailedException> failures = new LinkedHashMap<>();
+    nodes.forEach(node -> failures.put(node.name(), node.failure()));
+    for (Node node : leaderFirst()) {
+      try {
+        return ((HttpAdmin) node.admin()).health();
+      } catch (RequestFailedException failed) {
+        failures.put(node.name(), failed);
+      }
+    }
+    List<Problem> problems = new ArrayList<>();
+    failures.forEach((name, failure) -> problems.add(new Problem(List.of(name), failure.detail())));
+    return new Health(HealthVerdict.NO_ANSWER, problems);
   }
 
   private Health derivedHealth() {
@@ -131,7 +137,8 @@ public record Survey(List<Node> nodes) {
 
   private static Surveyor.Source source(Node node) {
     return () ->
-        AdminReply.later(node, Admin::report).thenApply(reply -> reply.value().orElseThrow());
+        AdminReply.later(node, admin -> ((ArteryAdmin) admin).report())
+            .thenApply(reply -> reply.value().orElseThrow());
   }
 
   /**

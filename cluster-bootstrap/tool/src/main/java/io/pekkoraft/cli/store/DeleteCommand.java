@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,11 +55,9 @@ public final class DeleteCommand extends KeyCommand {
       throw new IllegalArgumentException("the prefix is empty; --all deletes all keys");
     }
     Keys keys = keys(console, Duration.ofSeconds(60));
-    AtomicLong soFar = new AtomicLong();
     long deleted =
         console.during(
-            () -> "deleting" + (soFar.get() == 0 ? "" : ": " + soFar + " keys so far"),
-            () -> keys.deleteAll(Objects.requireNonNullElse(prefix, ""), soFar));
+            () -> "deleting", () -> keys.deleteAll(Objects.requireNonNullElse(prefix, "")));
     console.result(Map.of("deleted", deleted), deleted + " deleted");
     return DONE;
   }

@@ -5,13 +5,9 @@ import io.pekkoraft.cli.admin.Download;
 import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.RequestFailedException;
-import io.pekkoraft.cluster.membership.MembersResponse;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -65,34 +61,24 @@ record Keys(Store store, String map, Duration retryTimeout) {
   }
 
   /** Deletes all keys with a prefix, and returns how many keys were deleted. */
-  long deleteAll(String prefix, AtomicLong deleted) {
-    try {
-      String target =
-          all() + (prefix.isEmpty() ? "?all=true" : "?prefix=" + NodeClient.encoded(prefix));
-      return store.write(
-          deadline(),
-          client -> client.request(target).DELETE(),
-          answer -> answer.json().number("deleted"));
-    } catch (RequestFailedException failed) {
-      if (!failed.is("MethodNotAllowed") && !failed.is("Rejected")) {
-        throw failed;
-      }
-    }
-    // Older members cannot delete by prefix, so delete one key at a time.
-    List<String> keys = new ArrayList<>();
-    list(prefix, entry -> keys.add(entry.key()));
-    for (String key : keys) {
+  long deleteAll(String prefix) {
+    String target =
+        all() + (prefix.isEmpty() ? "?all=true" : "?prefix=" + NodeClient.encoded(prefix));
+    Deadline deadline = deadline();
+    while (true) {
       try {
-        delete(key, "");
-        deleted.incrementAndGet();
+        return store.write(
+            deadline,
+            client -> client.request(target).DELETE(),
+            answer -> answer.json().number("deleted"));
       } catch (RequestFailedException failed) {
-        throw deleted.get() == 0
-            ? failed
-            : new RequestFailedException(
-                failed.outcome(), MembersResponse.PARTLY_DONE, failed.detail());
+        // A node rejects this request until it has applied the entry that activates deletions by
+        // prefix. That takes a moment in a new group, and at a node that is catching up.
+        if (!failed.is("Rejected") || failed.mayBeDone() || !deadline.pause()) {
+          throw failed;
+        }
       }
     }
-    return keys.size();
   }
 
   /**

@@ -74,14 +74,14 @@ final class Lock {
   long acquire(Deadline deadline, Consumer<String> waiting) {
     while (true) {
       try {
-        askKeepingPlace(deadline);
+        ask(deadline);
         // This process does not know when the lock was granted, so it renews the lock to get a
         // known expiry time.
         token = renew(Deadline.in(tenths(7)));
         return token;
       } catch (RequestFailedException failed) {
-        // An older node answers a retried request with "Rejected" if the owner has left the lock's
-        // queue since the first attempt. That answer also means that the lock was not granted.
+        // A retried request is rejected if its first attempt got the lock, and that grant has
+        // expired since. The owner then does not hold the lock either.
         boolean notGranted = failed.is("Held") || (failed.is("Rejected") && failed.mayBeDone());
         if (!(notGranted || failed.isTemporary()) || deadline.hasPassed()) {
           throw failed;
@@ -91,26 +91,16 @@ final class Lock {
     }
   }
 
-  private void askKeepingPlace(Deadline deadline) {
-    try {
-      Duration place = Collections.min(List.of(deadline.left(), PLACE_IN_QUEUE));
-      ask(deadline, place.compareTo(WAIT_PER_REQUEST) > 0 ? "&queue=" + parameter(place) : "");
-    } catch (RequestFailedException failed) {
-      if (!failed.is("Malformed")) {
-        throw failed;
-      }
-      ask(deadline, ""); // An older node does not know the "queue" parameter.
-    }
-  }
-
-  private void ask(Deadline deadline, String more) {
+  private void ask(Deadline deadline) {
+    Duration place = Collections.min(List.of(deadline.left(), PLACE_IN_QUEUE));
+    String queue = place.compareTo(WAIT_PER_REQUEST) > 0 ? "&queue=" + parameter(place) : "";
     Duration wait = Collections.min(List.of(deadline.left(), WAIT_PER_REQUEST));
     Deadline outage = Deadline.in(Collections.min(List.of(deadline.left(), OUTAGE)));
     store.write(
         outage,
         client -> {
           mayBeQueued = true;
-          return request(client, wait, more);
+          return request(client, wait, queue);
         },
         Lock::token);
   }
@@ -184,10 +174,7 @@ final class Lock {
    * @return false if it turns out that the lock was no longer held
    */
   boolean release() {
-    return release(token != 0 && loss().isEmpty());
-  }
-
-  private boolean release(boolean byToken) {
+    boolean byToken = token != 0 && loss().isEmpty();
     String request = target + (byToken ? "&token=" + token : "");
     try {
       store.call(
@@ -197,9 +184,6 @@ final class Lock {
     } catch (RequestFailedException failed) {
       if (failed.is("NotMet")) {
         return failed.mayBeDone();
-      }
-      if (byToken && failed.is("Malformed")) { // An older node does not know the "token" parameter.
-        return release(false);
       }
       throw failed;
     }

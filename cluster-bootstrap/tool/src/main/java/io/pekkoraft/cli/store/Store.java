@@ -20,21 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** Sends requests for data to any node that can serve them. Safe to use from any thread. */
 final class Store {
   private final Group group;
-  private final boolean upgradedOnly;
   private volatile @Nullable Node current;
 
   Store(Group group) {
-    this(group, false);
-  }
-
-  private Store(Group group, boolean upgradedOnly) {
     this.group = group;
-    this.upgradedOnly = upgradedOnly;
-  }
-
-  /** Returns a store that skips older nodes, whose {@code /status} has no version. */
-  Store upgradedOnly() {
-    return new Store(group, true);
   }
 
   /** Sends a write with one {@code Idempotency-Key} for all attempts, so it takes effect once. */
@@ -101,7 +90,6 @@ final class Store {
     Predicate<Node> promising =
         node ->
             hasData(node)
-                && isNewEnough(node)
                 && !tried.contains(node.name())
                 && node.says(status -> !status.leader().isEmpty() && !status.stopped());
     Survey survey = group.surveyUntil(promising);
@@ -116,25 +104,8 @@ final class Store {
     // No node seems able to serve. Pick one anyway, so that the user sees why it refuses the
     // request.
     return survey.leaderFirst().stream()
-        .filter(this::isNewEnough)
         .min(Comparator.comparing(node -> !hasData(node)))
-        .orElseThrow(() -> tooOld(survey));
-  }
-
-  private boolean isNewEnough(Node node) {
-    return !upgradedOnly || node.says(status -> !status.version().isEmpty());
-  }
-
-  /**
-   * Returns the failure to report when every node that answered is too old. The failure is
-   * temporary if a node did not answer, because that node may be new enough.
-   */
-  private static RequestFailedException tooOld(Survey survey) {
-    return RequestFailedException.refused(
-        survey.nodes().stream().allMatch(Node::answers)
-            ? "OlderVersion"
-            : RequestFailedException.NO_ANSWER,
-        "all reachable nodes are too old for this command: upgrade at least one node");
+        .orElseThrow();
   }
 
   private static boolean hasData(Node node) {

@@ -58,10 +58,7 @@ public final class WatchCommand extends KeyCommand {
     if (existing && !cursor.isEmpty()) {
       throw new IllegalArgumentException("give either --existing or --cursor");
     }
-    Keys all = keys(console, Duration.ofSeconds(60));
-    // Skip older nodes, because they send no cursors. A watch that resumes without a cursor could
-    // miss a change.
-    Keys keys = new Keys(all.store().upgradedOnly(), all.map(), all.retryTimeout());
+    Keys keys = keys(console, Duration.ofSeconds(60));
     if (existing) {
       cursor = keys.list(prefix, entry -> print(console, entry.json(), line(entry)));
     }

@@ -74,7 +74,7 @@ class NodesRuleTest {
   }
 
   @Test
-  void an_older_node_or_a_node_without_the_library_does_not_fail_the_check() {
+  void a_starting_node_or_a_node_without_the_library_does_not_fail_the_check() {
     works(A, A, B, D);
     answers.put(B.address(), new RemoteAnswer.Groups(List.of(), ""));
     assertThat(headline()).isEmpty();

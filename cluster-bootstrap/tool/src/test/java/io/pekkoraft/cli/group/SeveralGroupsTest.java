@@ -7,7 +7,6 @@ import io.pekkoraft.admin.health.Health;
 import io.pekkoraft.admin.health.HealthVerdict;
 import io.pekkoraft.admin.health.NodesHealth;
 import io.pekkoraft.admin.members.Why;
-import io.pekkoraft.api.Explanation;
 import io.pekkoraft.cli.admin.Admin;
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Group;
@@ -194,17 +193,7 @@ class SeveralGroupsTest {
     }
 
     @Override
-    public Optional<Health> health() {
-      return Optional.empty();
-    }
-
-    @Override
     public Why why() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Explanation report() {
       throw new UnsupportedOperationException();
     }
 

@@ -157,7 +157,7 @@ public final class Problem {
   /**
    * Returns the response for a proposal that was not committed. An idempotency key that was already
    * used for a different request gives status 409. The IETF draft for the {@code Idempotency-Key}
-   * header suggests 422, but clients of version 0.2.0 rely on 409.
+   * header suggests 422, but the manual promises 409.
    *
    * @throws IllegalArgumentException if the proposal was committed
    */
