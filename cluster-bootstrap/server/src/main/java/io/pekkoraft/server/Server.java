@@ -13,6 +13,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +51,7 @@ public final class Server implements ServerProgram {
       if (options == null) {
         return 0;
       }
+      requireLibraries();
       start(options);
       return ended.join();
     } catch (OperatorException wrong) {
@@ -60,6 +63,25 @@ public final class Server implements ServerProgram {
       unexpected.printStackTrace();
       ended.complete(UNEXPECTED);
       return UNEXPECTED;
+    }
+  }
+
+  /** The starters for Scala bring this jar for its status page, but none of its dependencies. */
+  private static void requireLibraries() {
+    List<String> missing = new ArrayList<>();
+    if (Server.class.getClassLoader().getResource("org/apache/pekko/http/javadsl/Http.class")
+        == null) {
+      missing.add("org.apache.pekko:pekko-http");
+    }
+    if (Server.class
+            .getClassLoader()
+            .getResource("io/micrometer/prometheusmetrics/PrometheusConfig.class")
+        == null) {
+      missing.add("io.micrometer:micrometer-registry-prometheus");
+    }
+    if (!missing.isEmpty()) {
+      throw OperatorException.configuration(
+          "the server needs " + String.join(" and ", missing) + " on the class path.");
     }
   }
 

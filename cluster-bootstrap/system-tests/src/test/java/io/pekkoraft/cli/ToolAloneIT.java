@@ -61,4 +61,15 @@ class ToolAloneIT {
     assertThat(ended.exitCode()).as(ended.output()).isEqualTo(2);
     assertThat(ended.output()).hasLineCount(1).contains("io.pekkoraft:pekko-raft-server-app");
   }
+
+  @Test
+  void raft_server_names_the_libraries_that_a_starter_for_scala_does_not_bring() {
+    Program.Ended ended =
+        without(
+            ".*(pekko-http|micrometer|prometheus|logback|testkit).*", RaftCommand.class, "server");
+    assertThat(ended.exitCode()).as(ended.output()).isEqualTo(2);
+    assertThat(ended.output())
+        .hasLineCount(1)
+        .contains("org.apache.pekko:pekko-http and io.micrometer:micrometer-registry-prometheus");
+  }
 }
