@@ -1,9 +1,6 @@
 package io.pekkoraft.admin.files;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -53,24 +50,10 @@ final class PemBlocks {
         throw file.unusable("is damaged in certificate number " + (certificates.size() + 1));
       }
     }
-    return certificates.isEmpty() ? binaryCertificates(file) : certificates;
-  }
-
-  /**
-   * Reads certificates in DER or PKCS #7, the formats that some certificate authorities deliver.
-   */
-  private static List<X509Certificate> binaryCertificates(SecretFile file) {
-    List<X509Certificate> certificates;
-    try (InputStream in = Files.newInputStream(file.path())) {
-      certificates =
-          CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
-              .map(X509Certificate.class::cast)
-              .toList();
-    } catch (CertificateException | IOException none) {
-      certificates = List.of();
-    }
     if (certificates.isEmpty()) {
-      throw file.unusable("has no certificate: a line -----BEGIN CERTIFICATE----- is missing");
+      throw file.unusable(
+          "has no certificate: a line -----BEGIN CERTIFICATE----- is missing. If it is in DER,"
+              + " convert it with: openssl x509 -inform der -in OLD -out NEW");
     }
     return certificates;
   }

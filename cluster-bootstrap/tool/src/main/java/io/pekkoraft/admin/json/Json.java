@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between JSON and maps, lists, strings, numbers, booleans and null. It uses only
- * Jackson's streaming API, because Jackson's data binding would become a dependency of every
- * application that uses {@code pekko-raft-tool}.
+ * Jackson's streaming API, because loading Jackson's data binding would slow down the start of
+ * every command.
  */
 public final class Json {
   /** The deepest nesting of arrays and objects that is read. */

@@ -67,12 +67,13 @@ class SecretFilesTest {
   }
 
   @Test
-  void certificates_may_be_binary() throws IOException {
+  void the_error_for_a_binary_certificate_says_how_to_convert_it() throws IOException {
     Path binary =
         Files.write(
             directory.resolve("c.der"),
             Base64.getMimeDecoder().decode(certificate.replaceAll("-----.*-----", "")));
-    assertThat(HttpProtection.of(null, binary, file("k.pem", key), null).certificates()).hasSize(1);
+    assertThatThrownBy(() -> HttpProtection.of(null, binary, file("k.pem", key), null))
+        .hasMessageContainingAll("c.der has no certificate", "openssl x509 -inform der");
   }
 
   @Test
