@@ -2,6 +2,7 @@ package io.pekkoraft.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.admin.time.DurationText;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.membership.MembersResponse;
@@ -12,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -172,23 +171,15 @@ public final class Launcher {
   }
 
   private static Duration duration(String text) {
-    Matcher parts = Pattern.compile("([0-9]{1,9})(ms|s|m|h|)").matcher(text);
-    if (!parts.matches()) {
-      throw new TypeConversionException(
-          "expected a number of seconds or a duration such as 500ms, 30s, 5m or 2h, but got "
-              + text);
+    try {
+      return DurationText.parse(text, "ms", "s", "m", "h", "")
+          .orElseThrow(() ->
+              new TypeConversionException(
+                  "expected a number of seconds or a duration such as 500ms, 30s, 5m or 2h, but got"
+                      + " "
+                      + text));
+    } catch (IllegalArgumentException tooLong) {
+      throw new TypeConversionException(tooLong.getMessage());
     }
-    long number = Long.parseLong(parts.group(1));
-    Duration duration =
-        switch (parts.group(2)) {
-          case "ms" -> Duration.ofMillis(number);
-          case "m" -> Duration.ofMinutes(number);
-          case "h" -> Duration.ofHours(number);
-          default -> Duration.ofSeconds(number);
-        };
-    if (duration.toDays() > 36_500) {
-      throw new TypeConversionException("a duration must be at most 36500 days");
-    }
-    return duration;
   }
 }

@@ -1,5 +1,6 @@
 package io.pekkoraft.cli.store;
 
+import io.pekkoraft.admin.time.DurationText;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
@@ -62,7 +63,7 @@ abstract class KeyCommand extends Subcommand {
   String conditions(RevisionOptions revision, @Nullable Duration timeToLive) {
     List<String> parameters = revision.parameters();
     if (timeToLive != null) {
-      parameters.add("ttl=" + Lock.parameter(timeToLive));
+      parameters.add("ttl=" + DurationText.format(timeToLive));
     }
     if (!parameters.isEmpty() && map == null) {
       throw new IllegalArgumentException(

@@ -1,5 +1,6 @@
 package io.pekkoraft.cli.store;
 
+import io.pekkoraft.admin.time.DurationText;
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Download;
 import io.pekkoraft.cli.admin.NodeClient;
@@ -57,13 +58,6 @@ final class Lock {
     this.permits = permits;
   }
 
-  /** Formats a duration for the HTTP routes, which accept at most nine digits. */
-  static String parameter(Duration duration) {
-    return duration.toDays() < 10
-        ? duration.toMillis() + "ms"
-        : duration.toDays() < 10_000 ? duration.toSeconds() + "s" : duration.toMinutes() + "m";
-  }
-
   /**
    * Waits for the lock, and returns its fencing token.
    *
@@ -93,7 +87,8 @@ final class Lock {
 
   private void ask(Deadline deadline) {
     Duration place = Collections.min(List.of(deadline.left(), PLACE_IN_QUEUE));
-    String queue = place.compareTo(WAIT_PER_REQUEST) > 0 ? "&queue=" + parameter(place) : "";
+    String queue =
+        place.compareTo(WAIT_PER_REQUEST) > 0 ? "&queue=" + DurationText.format(place) : "";
     Duration wait = Collections.min(List.of(deadline.left(), WAIT_PER_REQUEST));
     Deadline outage = Deadline.in(Collections.min(List.of(deadline.left(), OUTAGE)));
     store.write(
@@ -109,7 +104,12 @@ final class Lock {
     return client
         .request(
             "%s&ttl=%s&wait=%s&permits=%s%s"
-                .formatted(target, parameter(timeToLive), parameter(wait), permits, more))
+                .formatted(
+                    target,
+                    DurationText.format(timeToLive),
+                    DurationText.format(wait),
+                    permits,
+                    more))
         .POST(BodyPublishers.noBody());
   }
 

@@ -1,7 +1,7 @@
 package io.pekkoraft.server.http.request;
 
+import io.pekkoraft.admin.time.DurationText;
 import io.pekkoraft.api.ReadConsistency;
-import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses {@code GET /kv/KEY?consistency=}, the only parameter that may follow a key. */
 public final class ConsistencyParameter {
   private static final String NAME = "consistency=";
-  private static final Pattern AT_MOST = Pattern.compile("at-most:([0-9]{1,9})(ms|s)");
+  private static final String AT_MOST = "at-most:";
   private static final Pattern NOT_BEFORE = Pattern.compile("not-before:([0-9]{1,18})");
 
   private ConsistencyParameter() {}
@@ -28,11 +28,10 @@ public final class ConsistencyParameter {
               + " consistency=");
     }
     String value = query.substring(NAME.length()).replaceAll("%3[aA]", ":");
-    Matcher atMost = AT_MOST.matcher(value);
-    if (atMost.matches()) {
-      long number = Long.parseLong(atMost.group(1));
-      return ReadConsistency.atMost(
-          atMost.group(2).equals("s") ? Duration.ofSeconds(number) : Duration.ofMillis(number));
+    if (value.startsWith(AT_MOST)) {
+      return DurationText.parse(value.substring(AT_MOST.length()), "ms", "s")
+          .map(ReadConsistency::atMost)
+          .orElseThrow(() -> invalid(value));
     }
     Matcher notBefore = NOT_BEFORE.matcher(value);
     if (notBefore.matches()) {
@@ -42,12 +41,15 @@ public final class ConsistencyParameter {
       case "linearizable" -> ReadConsistency.linearizable();
       case "lease" -> ReadConsistency.lease();
       case "local" -> ReadConsistency.local();
-      default ->
-          throw new IllegalArgumentException(
-              "consistency must be linearizable, lease, local, at-most:TIME (such as 500ms or"
-                  + " 2s), or not-before:INDEX, but is '"
-                  + value
-                  + "'");
+      default -> throw invalid(value);
     };
+  }
+
+  private static IllegalArgumentException invalid(String value) {
+    return new IllegalArgumentException(
+        "consistency must be linearizable, lease, local, at-most:TIME (such as 500ms or"
+            + " 2s), or not-before:INDEX, but is '"
+            + value
+            + "'");
   }
 }

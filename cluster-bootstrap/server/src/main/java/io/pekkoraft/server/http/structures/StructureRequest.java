@@ -1,18 +1,15 @@
 package io.pekkoraft.server.http.structures;
 
+import io.pekkoraft.admin.time.DurationText;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.server.http.request.IdempotencyKey;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.util.ByteString;
 
 /** An HTTP request for a map, counter or lock, with access to its query parameters. */
 record StructureRequest(
     HttpRequest request, RaftGroup group, IdempotencyKey once, ByteString body) {
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
-  private static final Duration LONGEST = Duration.ofDays(36_500);
 
   boolean is(String method) {
     return request.method().name().equals(method);
@@ -60,22 +57,9 @@ record StructureRequest(
   }
 
   static Duration parseDuration(String text) {
-    Matcher matcher = DURATION.matcher(text);
-    if (!matcher.matches()) {
-      throw new IllegalArgumentException(
-          "a duration must look like 500ms, 30s or 5m, not '" + text + "'");
-    }
-    long number = Long.parseLong(matcher.group(1));
-    Duration duration =
-        switch (matcher.group(2)) {
-          case "ms" -> Duration.ofMillis(number);
-          case "s" -> Duration.ofSeconds(number);
-          default -> Duration.ofMinutes(number);
-        };
-    if (duration.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException(
-          "a duration must be at most " + LONGEST.toDays() + " days");
-    }
-    return duration;
+    return DurationText.parse(text, "ms", "s", "m")
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "a duration must look like 500ms, 30s or 5m, not '" + text + "'"));
   }
 }
