@@ -28,6 +28,14 @@ final class HeaderLayout {
   private static final int MAX_BYTES = NUMBERS_AND_LENGTHS + 4 * 64 + FEATURES_AND_LATER;
   private static final int CACHE_SLOTS = 64;
 
+  /**
+   * The bits of the retired features: fetched snapshots, epochs, lists of files, and the limit on
+   * keys. Every member has them, but a member of 0.6.0 uses them only with peers that set the bits.
+   * They are inverted between a {@link Header} and the wire. So each header that a member makes is
+   * sent with these bits, and one that was received is written again with the same bytes.
+   */
+  private static final long RETIRED = 1 << 1 | 1 << 2 | 1 << 3 | 1 << 6;
+
   private static final class Cached {
     private final byte[] bytes;
     private final Header header;
@@ -60,13 +68,14 @@ final class HeaderLayout {
 
   private static void writeFields(Output output, Header header) {
     GroupIdentity group = header.group();
+    long features = header.features() ^ RETIRED;
     output.writeVarInt(
         NUMBERS_AND_LENGTHS
             + group.cluster().length()
             + group.group().length()
             + header.from().value().length()
             + header.to().value().length()
-            + Output.varLongLength(header.features(), true),
+            + Output.varLongLength(features, true),
         true);
     output.writeLong(group.incarnation());
     output.writeLong(header.fromIncarnation());
@@ -77,7 +86,7 @@ final class HeaderLayout {
     Fields.writeName(output, group.group());
     Fields.writeName(output, header.from().value());
     Fields.writeName(output, header.to().value());
-    Fields.writeCounter(output, FEATURES, header.features());
+    Fields.writeCounter(output, FEATURES, features);
   }
 
   Header read(Input input) {
@@ -119,7 +128,7 @@ final class HeaderLayout {
     String group = Fields.readName(input);
     NodeId from = NodeId.of(Fields.readName(input));
     NodeId to = NodeId.of(Fields.readName(input));
-    long features = Fields.readCounter(input, FEATURES);
+    long features = Fields.readCounter(input, FEATURES) ^ RETIRED;
     return new Header(
         new GroupIdentity(cluster, group, groupIncarnation),
         from,

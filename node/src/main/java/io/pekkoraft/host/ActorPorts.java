@@ -18,7 +18,6 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.observe.FlightRecorder;
-import io.pekkoraft.observe.SnapshotTransferTimer;
 import io.pekkoraft.persistence.Journal;
 import io.pekkoraft.persistence.snapshot.StoredVerdict;
 import io.pekkoraft.role.context.DiskOrigin;
@@ -60,7 +59,6 @@ final class ActorPorts implements NodePorts {
   private final RequestTracer tracer;
   private final AtomicReference<@Nullable Leadership> leadership;
   private final FlightRecorder recorder;
-  private final SnapshotTransferTimer snapshots;
 
   ActorPorts(
       MemberTimers timers,
@@ -105,7 +103,6 @@ final class ActorPorts implements NodePorts {
     this.tracer = tracer;
     this.leadership = leadership;
     this.recorder = recorder;
-    this.snapshots = new SnapshotTransferTimer(time::monotonicNanos, observer);
   }
 
   /**
@@ -141,7 +138,6 @@ final class ActorPorts implements NodePorts {
   @Override
   public void transmit(Envelope envelope) {
     recorder.sent(envelope);
-    snapshots.sent(envelope);
     Recipient peer = peers.get(envelope.header().to());
     if (peer != null) {
       peer.tell(envelope);
@@ -151,9 +147,6 @@ final class ActorPorts implements NodePorts {
   @Override
   public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {
     recorder.heard(envelope, isLetIn, committedIndex);
-    if (isLetIn) {
-      snapshots.heard(envelope);
-    }
   }
 
   @Override
@@ -286,11 +279,6 @@ final class ActorPorts implements NodePorts {
   @Override
   public void takeSnapshotToSend() {
     stateMachine.ask(new StateMachineActor.TakeSnapshot(snapshotWriter, true));
-  }
-
-  @Override
-  public void takeStreamToSend() {
-    stateMachine.ask(new StateMachineActor.TakeStream(snapshotWriter));
   }
 
   @Override

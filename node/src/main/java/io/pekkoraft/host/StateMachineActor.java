@@ -127,20 +127,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   record TakeSnapshot(ActorRef<Supplier<NodeCommand>> writer, boolean toSend) implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
-      return toSend
-          ? applier.takeSnapshotToSend(true, writer::tell)
-          : applier.takeSnapshot(writer::tell);
-    }
-  }
-
-  /**
-   * Takes a snapshot as a single stream, for a member that cannot receive a snapshot that consists
-   * of several files.
-   */
-  record TakeStream(ActorRef<Supplier<NodeCommand>> writer) implements Command {
-    @Override
-    public @Nullable NodeCommand perform(Applier applier) {
-      return applier.takeSnapshotToSend(false, writer::tell);
+      return toSend ? applier.takeSnapshotToSend(writer::tell) : applier.takeSnapshot(writer::tell);
     }
   }
 

@@ -509,8 +509,7 @@ public final class Applier {
    * Like {@link #takeSnapshot}. If the state machine has its own store, that store is also
    * exported, so that it can be sent to another member.
    */
-  public @Nullable NodeCommand takeSnapshotToSend(
-      boolean mayBeList, Consumer<Supplier<NodeCommand>> background) {
+  public @Nullable NodeCommand takeSnapshotToSend(Consumer<Supplier<NodeCommand>> background) {
     NodeCommand taken = commitOrWrite(background);
     if (store == null || !(taken instanceof NodeCommand.SnapshotTaken)) {
       return taken;
@@ -518,7 +517,7 @@ public final class Applier {
     return stateIndex() > appliedIndex
         ? new NodeCommand.SnapshotNotTaken(
             new SnapshotLaterException("the store is still ahead of the applied log"))
-        : writing.write(appliedIndex, own, mayBeList, background);
+        : writing.write(appliedIndex, own, /* mayBeList= */ true, background);
   }
 
   /**

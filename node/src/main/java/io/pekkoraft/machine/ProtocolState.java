@@ -111,8 +111,8 @@ public final class ProtocolState {
   }
 
   /**
-   * Returns whether the state needs the current epoch to be recorded in the log. The epoch is
-   * recorded only on demand, because older releases cannot apply the entry that records it.
+   * Returns whether the state needs the current epoch to be recorded in the log. A log that does
+   * not begin with the epoch gets it only on demand.
    */
   boolean needsEpoch() {
     return !effects.isEmpty() || (!named.exists() && sessions.hasRefused());

@@ -49,8 +49,8 @@ public final class SessionTable {
   /**
    * Extra capacity above {@link #MAX_BYTES} that sessions can use, but idempotency keys cannot. A
    * second reserve of this size is kept for the lowest unanswered command of each session. Both
-   * reserves take effect once the log has recorded an epoch, because that entry proves that no
-   * member runs an older release without the reserves.
+   * reserves take effect once the log has recorded an epoch, because the entries before it must be
+   * replayed with the results that they had without the reserves.
    */
   static final long RESERVED_BYTES = 8L << 20;
 

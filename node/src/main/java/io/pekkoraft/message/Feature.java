@@ -13,28 +13,10 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public enum Feature {
-  // The numbers 0, 5 and 8 belonged to earlier ways to compare results.
-
-  /** The messages by which a follower fetches a snapshot: {@link PeerMessage.AboutSnapshots}. */
-  FETCHED_SNAPSHOTS(1),
-
-  /**
-   * The log entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and the format of the
-   * snapshots that are taken after that entry.
-   */
-  EPOCHS(2),
-
-  /** A snapshot that is a {@link io.pekkoraft.persistence.snapshot.FileList}. */
-  FILE_LISTS(3),
+  // The numbers 0 to 3, 5, 6 and 8 are reserved: see docs/internals/format.md.
 
   /** The messages {@link Sleep} and {@link WakeUp}, by which an idle group stops its heartbeats. */
   SLEEP(4),
-
-  /**
-   * The log entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and the format of the
-   * snapshots that are taken after that entry.
-   */
-  KEY_LIMIT(6),
 
   /** The message {@link FlushNotice}, which lets a follower commit entries before the leader. */
   FOLLOWER_COMMIT(7),

@@ -158,9 +158,6 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
 
   @Override
   public Role onSnapshotPartRead(NodeCommand.SnapshotPartRead read) {
-    if (role instanceof Leader leader) {
-      leader.parts.replication.onPartRead(read);
-    }
     subsystems.served.read(read);
     return role;
   }

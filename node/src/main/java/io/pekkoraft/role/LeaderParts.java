@@ -112,8 +112,8 @@ final class LeaderParts {
     liveness = new PeerLiveness(node, peers, replication, quorum);
     version = new VersionUpgrade(node, replication, liveness);
     first = new FirstCommands(node, applying, version, liveness);
-    epoch = new EpochRecorder(node, applying, replication, liveness);
-    keyLimit = new KeyLimitRecorder(node, replication, liveness);
+    epoch = new EpochRecorder(node, applying);
+    keyLimit = new KeyLimitRecorder(node);
     membership =
         new MembershipChange(
             node,

@@ -188,11 +188,6 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   }
 
   @Override
-  public void takeStreamToSend() {
-    takeSnapshotToSend();
-  }
-
-  @Override
   public void restore(SnapshotDescriptor snapshot) {
     if (leadership != null) {
       throw new IllegalStateException(

@@ -1,22 +1,19 @@
 package io.pekkoraft.role;
 
-import static io.pekkoraft.role.Messages.appendRefused;
-import static io.pekkoraft.role.Messages.installSnapshotReply;
+import static io.pekkoraft.role.Messages.heartbeat;
 import static io.pekkoraft.role.RoleUnderTest.B;
 import static io.pekkoraft.role.RoleUnderTest.C;
 import static io.pekkoraft.role.RoleUnderTest.terms;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.log.HardState;
-import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
+import io.pekkoraft.message.FetchSnapshot;
+import io.pekkoraft.message.FetchSnapshot.Source;
 import io.pekkoraft.message.NodeCommand;
-import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.message.PeerMessage.AppendEntries;
-import io.pekkoraft.message.PeerMessage.InstallSnapshot;
-import io.pekkoraft.role.replication.ReplicationTest;
+import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.message.SnapshotWanted;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,7 +21,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the congestion window of a snapshot transfer, and the recovery from lost parts. */
+/**
+ * Tests the congestion window of a member that fetches a snapshot, and its recovery from lost
+ * parts.
+ */
 class SnapshotWindowTest {
   private static final int PART = 160;
   private static final int MAX_PARTS = 4;
@@ -38,7 +38,7 @@ class SnapshotWindowTest {
           100 * PART,
           "hash-4");
 
-  private final RoleUnderTest leader =
+  private final RoleUnderTest node =
       new RoleUnderTest(
           new NodeSettings(
               Duration.ofMillis(100),
@@ -56,51 +56,43 @@ class SnapshotWindowTest {
           "b",
           "c");
 
-  private final Deque<InstallSnapshot> inFlight = new ArrayDeque<>();
+  private final Deque<SnapshotWanted> inFlight = new ArrayDeque<>();
 
-  /** Elects a leader whose log starts after entry 4. The log of follower b ends at entry 1. */
+  /** The leader c tells a follower whose log ends at entry 1 to fetch the snapshot from b. */
   @BeforeEach
-  void lead() {
-    leader.features = 0; // so the leader sends the snapshot, instead of having b fetch it
-    leader.recover(List.of(new LogBatch(new HardState(2, null), SNAPSHOT, 0, List.of())));
-    leader.win().persistAll();
-    AppendEntries probe = leader.lastTo(B, AppendEntries.class);
-    leader.from(
-        B, appendRefused(3).sentNanos(probe.sentNanos()).previousIndex(4).index(1).conflictTerm(1));
+  void order() {
+    RoleUnderTest.recovered(node, 2, LOG[0]);
+    hearLeader();
+    node.from(C, new FetchSnapshot(2, SNAPSHOT.position(), List.of(new Source(B, 1))));
   }
 
-  /** Completes all pending disk reads, and returns the offsets of the parts that were sent. */
-  private List<Long> parts() {
-    leader.forgetSent();
-    while (!leader.ports.partsRead.isEmpty()) {
-      RecordingPorts.Part part = leader.ports.partsRead.remove(0);
-      leader.deliver(
-          new NodeCommand.SnapshotPartRead(
-              B, part.snapshot(), part.offset(), new Bytes(new byte[part.maxBytes()])));
-    }
-    List<InstallSnapshot> sent = leader.sentTo(B, InstallSnapshot.class);
+  private void hearLeader() {
+    node.from(C, heartbeat(2).sentNanos(node.ports.now));
+  }
+
+  /** Returns the offsets of the parts that were requested since the last call. */
+  private List<Long> requested() {
+    List<SnapshotWanted> sent = node.sentTo(B, SnapshotWanted.class);
+    node.forgetSent();
     inFlight.addAll(sent);
-    return sent.stream().map(InstallSnapshot::offset).toList();
+    return sent.stream().map(SnapshotWanted::offset).toList();
   }
 
-  private void answer(InstallSnapshot part, long nextOffset) {
-    leader.from(
-        B,
-        installSnapshotReply(3)
-            .sentNanos(part.sentNanos())
-            .snapshotIndex(4)
-            .nextOffset(nextOffset));
-  }
-
-  /** Acknowledges the oldest part in flight. */
-  private void answerNext() {
-    InstallSnapshot part = inFlight.removeFirst();
-    answer(part, part.offset() + part.bytes().length());
-    parts();
+  /** Delivers the oldest part in flight, and completes the writes that follow from it. */
+  private List<Long> answerNext() {
+    SnapshotWanted wanted = inFlight.removeFirst();
+    Bytes bytes = new Bytes(new byte[wanted.maxBytes()]);
+    node.from(B, new SnapshotPart(2, SNAPSHOT, wanted.offset(), bytes));
+    while (!node.ports.partsStored.isEmpty()) {
+      RecordingPorts.Part part = node.ports.partsStored.removeFirst();
+      long end = part.offset() + part.maxBytes();
+      node.deliver(new NodeCommand.SnapshotPartStored(SNAPSHOT, end, /* complete= */ false));
+    }
+    return requested();
   }
 
   private void openWindow() {
-    parts();
+    requested();
     for (int i = 0; i < 2 * MAX_PARTS; i++) {
       answerNext();
     }
@@ -108,33 +100,37 @@ class SnapshotWindowTest {
 
   @Test
   void parts_are_pipelined_up_to_a_limit() {
-    assertThat(parts()).containsExactly(0L);
-    answer(inFlight.removeFirst(), PART);
-    assertThat(parts()).containsExactly(1L * PART, 2L * PART);
+    assertThat(requested()).containsExactly(0L);
+    assertThat(answerNext()).containsExactly(1L * PART, 2L * PART);
     openWindow();
     assertThat(inFlight).hasSize(MAX_PARTS);
   }
 
   @Test
-  void after_a_lost_part_the_transfer_resumes_at_the_followers_offset() {
+  void a_lost_part_is_requested_again_only_once() {
     openWindow();
-    List<InstallSnapshot> sent = List.copyOf(inFlight);
-    long has = sent.get(0).offset();
-    answer(sent.get(1), has); // the first part was lost
-    assertThat(parts()).first().isEqualTo(has);
-    answer(sent.get(2), has); // reports the same lost part again
-    assertThat(parts()).isEmpty();
+    long lost = inFlight.removeFirst().offset();
+    assertThat(answerNext()).containsExactly(lost);
+    assertThat(answerNext()).isEmpty();
+  }
+
+  @Test
+  void after_a_timeout_only_the_first_missing_part_is_requested() {
+    openWindow();
+    long missing = inFlight.getFirst().offset();
+    node.elapse(1000);
+    hearLeader();
+    assertThat(requested()).containsExactly(missing);
   }
 
   @Test
   void late_replies_shrink_the_window_and_then_the_part_size() {
     openWindow();
     for (int i = 0; i < 40; i++) {
-      leader.elapse(300);
-      leader.fire(Timeout.HEARTBEAT);
-      leader.from(C, ReplicationTest.heartbeatReply(3, leader.ports.now, 0, 0));
+      node.elapse(300);
+      hearLeader();
       answerNext();
     }
-    assertThat(inFlight).singleElement().extracting(part -> part.bytes().length()).isEqualTo(10);
+    assertThat(inFlight).singleElement().extracting(SnapshotWanted::maxBytes).isEqualTo(10);
   }
 }

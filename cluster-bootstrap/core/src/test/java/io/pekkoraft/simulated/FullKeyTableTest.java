@@ -15,8 +15,6 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The members a, b and c configure limits of 2, 3 and 4 MiB for the table of idempotency keys. The
@@ -30,12 +28,12 @@ class FullKeyTableTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final long MIB = 1 << 20;
 
-  private static Tallies start(String settingsOfC) {
+  private static Tallies start() {
     Tallies tallies =
         new Tallies(kit ->
             kit.config("a", "pekko-raft.idempotency-table-bytes = 2 MiB")
                 .config("b", "pekko-raft.idempotency-table-bytes = 3 MiB")
-                .config("c", "pekko-raft.idempotency-table-bytes = 4 MiB\n" + settingsOfC));
+                .config("c", "pekko-raft.idempotency-table-bytes = 4 MiB"));
     handOver(tallies, "a");
     return tallies;
   }
@@ -66,7 +64,7 @@ class FullKeyTableTest {
 
   @Test
   void a_full_table_refuses_only_new_keys_and_the_refusal_names_the_setting() {
-    try (Tallies tallies = start("")) {
+    try (Tallies tallies = start()) {
       assertThat(count(once(tallies, "b", "first", "add"))).isEqualTo(1);
       assertThat(keys(tallies, "b").limit())
           .as(
@@ -94,7 +92,7 @@ class FullKeyTableTest {
 
   @Test
   void all_members_use_the_leaders_limit_even_after_restarting_from_a_snapshot() {
-    try (Tallies tallies = start("")) {
+    try (Tallies tallies = start()) {
       once(tallies, "a", "x", "large");
       once(tallies, "a", "y", "large");
       tallies.in("c", () -> tallies.member("c").snapshot(PATIENCE));
@@ -114,35 +112,18 @@ class FullKeyTableTest {
   }
 
   @Test
-  void no_limit_is_written_to_the_log_while_a_member_runs_an_earlier_version() {
-    try (Tallies tallies = start("pekko-raft.without-features = [key-limit]")) {
-      once(tallies, "a", "x", "large");
-      tallies.cluster.elapse(Duration.ofSeconds(3));
-      assertThat(keys(tallies, "a").limit()).isEqualTo(64 * MIB);
-
-      tallies.cluster.configure("c", Tallies.LISTED);
-      tallies.cluster.crash("c");
-      tallies.cluster.start("c");
-      tallies.cluster.elapse(Duration.ofSeconds(5));
-
-      assertThat(keys(tallies, "c").limit()).isEqualTo(2 * MIB);
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"'', 2", "key-limit, 64"})
-  void a_limit_is_written_to_the_log_only_if_the_witness_supports_it(String lacks, long limit) {
+  void a_group_with_a_witness_writes_the_limit_to_its_log() {
     String members = Tallies.LISTED.replace("host = c,", "host = c, witness = true,");
     try (Tallies tallies =
         new Tallies(kit ->
             kit.config("pekko-raft.idempotency-table-bytes = 2 MiB")
                 .config("a", members)
                 .config("b", members)
-                .config("c", members + "pekko-raft.without-features = [" + lacks + "]"))) {
+                .config("c", members))) {
       once(tallies, "a", "x", "large");
       tallies.cluster.elapse(Duration.ofSeconds(3));
 
-      assertThat(keys(tallies, "a").limit()).isEqualTo(limit * MIB);
+      assertThat(keys(tallies, "a").limit()).isEqualTo(2 * MIB);
     }
   }
 }

@@ -49,7 +49,7 @@ final class MessageExamples {
           NodeId.of("node-2"),
           0x2222,
           Header.UNKNOWN_LIFE,
-          5);
+          /* features= */ 0b100_1011); // 5 on the wire, where the retired bits are inverted
 
   private MessageExamples() {}
 

@@ -206,12 +206,6 @@ public interface NodePorts {
    */
   void takeSnapshotToSend();
 
-  /**
-   * Like {@link #takeSnapshotToSend}, but always writes the whole state as a single stream, and
-   * never as an incremental snapshot that lists separate files.
-   */
-  void takeStreamToSend();
-
   /** Returns the verdict against this member that was on disk when it started, or null. */
   @Nullable StoredVerdict storedVerdict();
 

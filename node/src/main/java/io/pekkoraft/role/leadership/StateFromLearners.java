@@ -2,7 +2,6 @@ package io.pekkoraft.role.leadership;
 
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FetchSnapshot.Source;
 import io.pekkoraft.role.apply.Applying;
@@ -51,7 +50,6 @@ public final class StateFromLearners {
         replication.followers().stream()
             .filter(other -> !state.configuration().isStayingVoter(other.follower))
             .filter(other -> !other.isWitness() && other.appliedIndex() >= awaited)
-            .filter(other -> node.isUnderstoodBy(other.follower, Feature.FETCHED_SNAPSHOTS))
             .map(other -> new Source(other.follower, other.incarnation))
             .toList();
     if (!sources.isEmpty()) {

@@ -3,33 +3,25 @@ package io.pekkoraft.role.membership;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.GroupIdentity;
-import io.pekkoraft.log.Member;
-import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.InternalRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
-import io.pekkoraft.role.replication.Replication;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes an entry with the group's epoch to the log. The replicated state needs the epoch to build
  * the ids of effects, and once the session table has refused a request (see {@code
  * ProtocolState.needsEpoch}). The first leader of an epoch writes the entry before any command (see
- * {@link #openingEntry}). A log that lacks it gets it when the state needs it, and all members
- * support it. An instance lasts for one term.
+ * {@link #openingEntry}). A log that lacks it gets it when the state needs it. An instance lasts
+ * for one term.
  */
 public final class EpochRecorder {
 
   private final NodeContext node;
   private final Applying applying;
-  private final Replication replication;
-  private final PeerLiveness liveness;
-  private final long electedNanos;
 
   /**
    * Whether the log has no entry of a leader of this epoch. It is then empty, or ends with the
@@ -42,18 +34,11 @@ public final class EpochRecorder {
 
   private boolean isNeeded;
 
-  /** Whether the log already contains an epoch, so that a downgrade is impossible anyway. */
-  private boolean hasEpoch;
-
   private @Nullable InternalRequest pending;
 
-  public EpochRecorder(
-      NodeContext node, Applying applying, Replication replication, PeerLiveness liveness) {
+  public EpochRecorder(NodeContext node, Applying applying) {
     this.node = node;
     this.applying = applying;
-    this.replication = replication;
-    this.liveness = liveness;
-    this.electedNanos = node.monotonicNanos();
     this.fromIndex = node.state().log().lastIndex() + 1;
     long lastTerm = node.state().log().last().term();
     this.opensEpoch = lastTerm % GroupIdentity.TERMS == 0;
@@ -67,11 +52,7 @@ public final class EpochRecorder {
    * effects.
    */
   public byte @Nullable [] openingEntry() {
-    boolean isDue =
-        opensEpoch
-            && node.settings().policy() == GroupPolicy.APPLICATION
-            && node.understands(Feature.EPOCHS)
-            && appliers().noneMatch(member -> node.isKnownToLack(member.id(), Feature.EPOCHS));
+    boolean isDue = opensEpoch && node.settings().policy() == GroupPolicy.APPLICATION;
     return isDue
         ? SessionEntry.toPayload(
             new SessionRequest.NameEpoch(fromIndex, epoch()).toBytes(), SessionEntry.UNKNOWN)
@@ -84,12 +65,11 @@ public final class EpochRecorder {
    */
   public void applied(NodeCommand.Applied applied) {
     isNeeded = applied.needsEpoch() && applied.epoch() != epoch();
-    hasEpoch = applied.epoch() != 0;
   }
 
   /** Returns the request that writes the epoch, or null if none is due. */
   public @Nullable ClientRequest name() {
-    if (!isNeeded || isUnderWay() || !appliers().allMatch(this::understands)) {
+    if (!isNeeded || isUnderWay()) {
       return null;
     }
     pending = new InternalRequest(new SessionRequest.NameEpoch(fromIndex, epoch()));
@@ -102,7 +82,7 @@ public final class EpochRecorder {
    * for all entries that the state machine has received so far.
    */
   public boolean releasesEffects() {
-    if (isUnderWay() || (isNeeded && appliers().allMatch(this::mayUnderstand))) {
+    if (isUnderWay() || isNeeded) {
       return false;
     }
     fromIndex = Math.max(fromIndex, applying.handedIndex() + 1);
@@ -115,34 +95,5 @@ public final class EpochRecorder {
 
   private boolean isUnderWay() {
     return pending != null && !pending.isDone();
-  }
-
-  private Stream<Member> appliers() {
-    return node.state().configuration().members().stream().filter(member -> !member.witness());
-  }
-
-  private boolean understands(Member member) {
-    return member.id().equals(node.self())
-        ? node.understands(Feature.EPOCHS)
-        : node.isUnderstoodBy(member.id(), Feature.EPOCHS) && (hasEpoch || runs(member.id()));
-  }
-
-  /**
-   * Returns whether the member replies and has reported its version. A silent member's support for
-   * epochs does not count, because it may return with an older release.
-   */
-  private boolean runs(NodeId member) {
-    return liveness.answers(member) && replication.version(member) != 0;
-  }
-
-  /**
-   * Returns whether the member supports epochs, or may still report that it does. A member that has
-   * not answered this leader yet is given an election timeout to answer.
-   */
-  private boolean mayUnderstand(Member member) {
-    return understands(member)
-        || (!member.id().equals(node.self())
-            && replication.version(member.id()) == 0
-            && node.monotonicNanos() - electedNanos < node.settings().electionTimeoutNanos());
   }
 }

@@ -31,15 +31,6 @@ public final class VersionUpgrade {
   /** The active version, or 0 until all entries of earlier terms have been applied. */
   private int activeVersion;
 
-  /** Whether the log contains an epoch entry. Only members that support epochs can apply it. */
-  private boolean hasEpoch;
-
-  /**
-   * Whether the log contains an entry that limits the size of the table of idempotency keys. Even
-   * witnesses must support that entry.
-   */
-  private boolean hasKeyLimit;
-
   public VersionUpgrade(NodeContext node, Replication replication, PeerLiveness liveness) {
     this.node = node;
     this.replication = replication;
@@ -48,8 +39,6 @@ public final class VersionUpgrade {
 
   public void applied(NodeCommand.Applied applied) {
     activeVersion = applied.version();
-    hasEpoch = applied.epoch() != 0;
-    hasKeyLimit = node.keyRoom().isNamed();
   }
 
   /**
@@ -116,16 +105,11 @@ public final class VersionUpgrade {
 
   /** Returns a feature that the log uses and the member has not advertised, or null. */
   private @Nullable Feature lackedFeature(Member member) {
-    if (member.id().equals(node.self())) {
-      return null;
-    } else if (hasEpoch && !member.witness() && !node.isUnderstoodBy(member.id(), Feature.EPOCHS)) {
-      return Feature.EPOCHS;
-    } else if (node.unreadableCommands() == UnreadableCommands.STOP
-        && !node.isUnderstoodBy(member.id(), Feature.STOP_AT_UNREADABLE)) {
-      return Feature.STOP_AT_UNREADABLE;
-    }
-    boolean lacks = hasKeyLimit && !node.isUnderstoodBy(member.id(), Feature.KEY_LIMIT);
-    return lacks ? Feature.KEY_LIMIT : null;
+    boolean lacks =
+        !member.id().equals(node.self())
+            && node.unreadableCommands() == UnreadableCommands.STOP
+            && !node.isUnderstoodBy(member.id(), Feature.STOP_AT_UNREADABLE);
+    return lacks ? Feature.STOP_AT_UNREADABLE : null;
   }
 
   /**

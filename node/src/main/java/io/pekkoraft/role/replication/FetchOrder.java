@@ -3,7 +3,6 @@ package io.pekkoraft.role.replication;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.FetchSnapshot.Source;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
@@ -165,8 +164,7 @@ final class FetchOrder implements SnapshotDelivery {
       if (!other.isWitness()
           && other.delivery() == null // otherwise it is waiting for a snapshot itself
           && replication.resultVote().isTrusted(other)
-          && replication.snapshotIndex(other.follower) != UNKNOWN
-          && node.isUnderstoodBy(other.follower, Feature.FETCHED_SNAPSHOTS)) {
+          && replication.snapshotIndex(other.follower) != UNKNOWN) {
         others.add(other);
       }
     }

@@ -5,7 +5,6 @@ import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.LogRead;
-import io.pekkoraft.message.NodeCommand.SnapshotPartRead;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
@@ -428,13 +427,6 @@ public final class Replication {
   /** See {@link SnapshotSender#trackLaggingFollowers}. */
   public void trackLaggingFollowers() {
     snapshots.trackLaggingFollowers();
-  }
-
-  public void onPartRead(SnapshotPartRead read) {
-    Progress progress = progress(read.follower());
-    if (progress != null && progress.delivery() instanceof SnapshotTransfer transfer) {
-      transfer.read(read);
-    }
   }
 
   public void onInstallReply(NodeId from, InstallSnapshotReply reply) {

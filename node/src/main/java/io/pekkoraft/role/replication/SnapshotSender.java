@@ -1,17 +1,14 @@
 package io.pekkoraft.role.replication;
 
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.snapshot.LogCompaction;
 import io.pekkoraft.role.snapshot.Retention;
 import io.pekkoraft.state.RaftLog;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses how a follower gets a snapshot (Raft 7). Most followers are {@linkplain FetchOrder told
- * to fetch one}. The leader {@linkplain SnapshotTransfer sends one} to a witness, and to a member
- * that runs an older release.
+ * Chooses how a follower gets a snapshot (Raft 7). A member with a state is {@linkplain FetchOrder
+ * told to fetch one}. A witness {@linkplain WitnessSnapshot gets one without the state}.
  */
 final class SnapshotSender {
   private final NodeContext node;
@@ -30,30 +27,13 @@ final class SnapshotSender {
   /** Starts to deliver a snapshot to a follower that needs entries that compaction has dropped. */
   void startSnapshot(Progress progress) {
     SnapshotDescriptor newest = node.state().snapshot();
-    SnapshotDescriptor had = compaction.retention().of(progress.follower);
-    SnapshotDescriptor begun =
-        had != null && had.hasState() && had.index() >= progress.nextIndex() ? had : null;
+    Retention retention = compaction.retention();
     SnapshotDelivery delivery =
         progress.isWitness() && newest != null
-            ? send(progress, newest.withoutState())
-            : canFetch(progress)
-                ? new FetchOrder(node, compaction.retention(), replication, progress.follower)
-                : send(progress, begun == null ? compaction.withState() : begun);
-    if (delivery != null) {
-      progress.startSnapshot(delivery);
-      delivery.proceed();
-    }
-  }
-
-  private boolean canFetch(Progress progress) {
-    return node.isUnderstoodBy(progress.follower, Feature.FETCHED_SNAPSHOTS);
-  }
-
-  private @Nullable SnapshotDelivery send(
-      Progress progress, @Nullable SnapshotDescriptor snapshot) {
-    return snapshot == null
-        ? null
-        : new SnapshotTransfer(node, compaction, clock, progress.follower, snapshot);
+            ? new WitnessSnapshot(node, retention, clock, progress.follower, newest.withoutState())
+            : new FetchOrder(node, retention, replication, progress.follower);
+    progress.startSnapshot(delivery);
+    delivery.proceed();
   }
 
   /**
@@ -62,14 +42,9 @@ final class SnapshotSender {
    */
   void sendState(Progress progress, long index) {
     SnapshotDelivery delivery =
-        canFetch(progress)
-            ? FetchOrder.ofState(
-                node, compaction.retention(), replication, progress.follower, index)
-            : send(progress, compaction.reaching(index));
-    if (delivery != null) {
-      progress.startState(delivery);
-      delivery.proceed();
-    }
+        FetchOrder.ofState(node, compaction.retention(), replication, progress.follower, index);
+    progress.startState(delivery);
+    delivery.proceed();
   }
 
   /**

@@ -206,7 +206,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /** Returns whether this member's state may go to another member or into a backup. */
-  public boolean mayGiveState() {
+  boolean mayGiveState() {
     return !applying.results().isContradicted();
   }
 
@@ -345,12 +345,12 @@ public final class LogCompaction implements Applying.Listener {
    * Returns the newest snapshot that can be sent, if it covers this index. Otherwise requests one,
    * and returns null.
    */
-  public @Nullable SnapshotDescriptor reaching(long index) {
+  @Nullable SnapshotDescriptor reaching(long index) {
     if (applying.isDamaged() || !mayGiveState()) {
       return null; // even an older snapshot may share the damaged file, or the wrong state
     }
     SnapshotDescriptor newest = node.state().snapshot();
-    if (newest != null && (!newest.hasState() || !export.isReadable(newest))) {
+    if (newest != null && !newest.hasState()) {
       return exported(index);
     }
     SnapshotDescriptor rewritten = export.reaching(node.state().snapshotIndex());
@@ -366,14 +366,6 @@ public final class LogCompaction implements Applying.Listener {
     return null;
   }
 
-  /**
-   * Returns the newest snapshot that can be sent. Returns null if the state must first be exported
-   * from the state machine's store, and starts that export.
-   */
-  public @Nullable SnapshotDescriptor withState() {
-    return reaching(Math.min(retention.baseIndex(), node.state().snapshotIndex()));
-  }
-
   private @Nullable SnapshotDescriptor exported(long index) {
     NodeState state = node.state();
     SnapshotDescriptor ready = export.reaching(index);
@@ -385,17 +377,9 @@ public final class LogCompaction implements Applying.Listener {
         && applying.requestStoreCommit()) {
       begunIndex = applying.handedIndex(); // the state machine applies queued entries first
       export.begins(descriptor(state, new SnapshotTaken(begunIndex, "", 0, "")));
-      if (export.mayBeList()) {
-        ports.takeSnapshotToSend();
-      } else {
-        ports.takeStreamToSend();
-      }
+      ports.takeSnapshotToSend();
     }
     return ready;
-  }
-
-  boolean isReadable(SnapshotDescriptor snapshot) {
-    return export.isReadable(snapshot);
   }
 
   /** See {@link StateExport#writing}. */
@@ -424,7 +408,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /** See {@link NodePorts#readSnapshotPart}. */
-  public void readPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
+  void readPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
     ports.readSnapshotPart(follower, snapshot, offset, maxBytes);
   }
 

@@ -7,7 +7,7 @@ import io.pekkoraft.role.context.RoleSettings;
  * The congestion window of a snapshot transfer. It grows while replies are quick. It shrinks when a
  * reply is late, because parts are then queued in the network, where they delay heartbeats.
  */
-public final class PartWindow {
+final class PartWindow {
   /** A reply is late if it takes longer than the election timeout divided by this number. */
   private static final int LATE_DIVISOR = 4;
 
@@ -18,24 +18,24 @@ public final class PartWindow {
   private long bytes;
   private long shrunkNanos;
 
-  public PartWindow(NodeContext node) {
+  PartWindow(NodeContext node) {
     this.node = node;
     this.bytes = node.settings().snapshotPartBytes();
     this.shrunkNanos = node.monotonicNanos();
   }
 
   /** Returns the maximum size of the next part. */
-  public int partBytes() {
+  int partBytes() {
     return (int) Math.min(node.settings().snapshotPartBytes(), bytes);
   }
 
   /** Returns whether another part may be sent while this many bytes are in flight. */
-  public boolean fits(long underWayBytes) {
+  boolean fits(long underWayBytes) {
     return underWayBytes + partBytes() <= bytes;
   }
 
   /** Adjusts the window to the round-trip time of a part. */
-  public void answered(long tookNanos, long sentNanos) {
+  void answered(long tookNanos, long sentNanos) {
     RoleSettings settings = node.settings();
     long partBytes = settings.snapshotPartBytes();
     if (tookNanos <= settings.electionTimeoutNanos() / LATE_DIVISOR) {
@@ -48,7 +48,7 @@ public final class PartWindow {
   }
 
   /** Shrinks the window to a single part after a timeout. */
-  public void lost() {
+  void lost() {
     bytes = Math.min(bytes, node.settings().snapshotPartBytes());
   }
 }

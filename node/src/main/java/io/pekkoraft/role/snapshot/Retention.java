@@ -141,14 +141,6 @@ public final class Retention {
     return index >= firstIndex;
   }
 
-  /**
-   * Returns the index just before the first entry on disk. A snapshot must cover this index, or
-   * there is a gap between the snapshot and the log.
-   */
-  long baseIndex() {
-    return firstIndex - 1;
-  }
-
   /** Records that this entry is not on disk after all. */
   public void lacks(long index) {
     firstIndex = Math.max(firstIndex, index + 1);

@@ -66,7 +66,6 @@ public final class ServedSnapshots {
     if (before != null
         && compaction.mayGiveState()
         && before.snapshot().index() >= index
-        && compaction.isReadable(before.snapshot())
         && before.snapshot().equals(compaction.retention().of(member))) {
       return before.snapshot();
     }
@@ -75,8 +74,7 @@ public final class ServedSnapshots {
 
   /**
    * Called when a part of a snapshot has been read from disk for a peer. Sends the part if the peer
-   * is fetching that snapshot. Otherwise the part was read for a transfer that the leader pushes to
-   * the peer, and this class ignores it.
+   * is still fetching that snapshot.
    */
   public void read(SnapshotPartRead read) {
     boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();

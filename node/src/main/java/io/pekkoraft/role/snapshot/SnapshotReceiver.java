@@ -15,9 +15,9 @@ import io.pekkoraft.state.RaftEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's side of InstallSnapshot (Raft, Figure 13). The parts are sent by the leader or
- * {@linkplain SnapshotFetch fetched} from any member. Once all are on disk, the snapshot replaces
- * the whole log and the state.
+ * A follower's side of InstallSnapshot (Raft, Figure 13). The parts are {@linkplain SnapshotFetch
+ * fetched} from any member. Once all are on disk, the snapshot replaces the whole log and the
+ * state.
  *
  * <p>If the log already has the snapshot's last entry, the follower ignores the snapshot and
  * applies its own entries. The paper instead installs the snapshot and keeps the later entries.
@@ -48,7 +48,10 @@ public final class SnapshotReceiver {
     this.arriving = arriving;
   }
 
-  /** Handles a part that the leader has sent. */
+  /**
+   * Handles a snapshot that the leader has sent to a witness. Any other member gets this message
+   * only from a leader of 0.6.0 that has fetching switched off, and then stores it as a part.
+   */
   public void onInstallSnapshot(NodeId leader, InstallSnapshot install) {
     SnapshotDescriptor snapshot = install.snapshot();
     applying.stateIsOffered();

@@ -1,9 +1,7 @@
 package io.pekkoraft.role.snapshot;
 
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
-import io.pekkoraft.persistence.snapshot.FileList;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.role.context.SnapshotWay;
@@ -31,30 +29,9 @@ final class StateExport {
     return writing;
   }
 
-  /**
-   * Returns the finished export if it covers this index and all members support its format, and
-   * null otherwise.
-   */
+  /** Returns the finished export if it covers this index, and null otherwise. */
   @Nullable SnapshotDescriptor reaching(long index) {
-    return written != null && written.index() >= index && isReadable(written) ? written : null;
-  }
-
-  /**
-   * Returns false if the snapshot is a list of files and some member does not support that format.
-   */
-  boolean isReadable(SnapshotDescriptor snapshot) {
-    return !FileList.isList(snapshot.contentHash()) || mayBeList();
-  }
-
-  /**
-   * Returns whether the snapshot may be written as a list of files. A member that has not yet
-   * reported which features it supports is ignored, because it always reports them before it gets a
-   * snapshot.
-   */
-  boolean mayBeList() {
-    return node.understands(Feature.FILE_LISTS)
-        && node.state().configuration().members().stream()
-            .noneMatch(one -> !one.witness() && node.isKnownToLack(one.id(), Feature.FILE_LISTS));
+    return written != null && written.index() >= index ? written : null;
   }
 
   void begins(SnapshotDescriptor withoutFile) {

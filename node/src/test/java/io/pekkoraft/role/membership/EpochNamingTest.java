@@ -11,7 +11,6 @@ import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.role.Messages;
 import io.pekkoraft.role.RoleUnderTest;
 import java.util.List;
@@ -25,8 +24,6 @@ import org.junit.jupiter.api.Test;
  */
 class EpochNamingTest {
 
-  private static final long EARLIER = Feature.allBut(List.of("epochs"));
-
   private final RoleUnderTest leader = RoleUnderTest.leader(1);
 
   @BeforeEach
@@ -35,9 +32,7 @@ class EpochNamingTest {
     assertThat(leader.state().commitIndex()).isEqualTo(1);
   }
 
-  private void answers(NodeId member, long features) {
-    leader.features = features;
-    leader.restart(member, 100 + features);
+  private void answers(NodeId member) {
     leader.from(
         member,
         heartbeatReply(leader.state().term())
@@ -74,8 +69,8 @@ class EpochNamingTest {
 
   @Test
   void the_epoch_is_written_only_when_needed_and_effects_wait_for_it() {
-    answers(B, Feature.ALL);
-    answers(C, Feature.ALL);
+    answers(B);
+    answers(C);
     applied(0, false);
     applied(GROUP.incarnation(), true);
     assertThat(appended()).isEmpty();
@@ -88,49 +83,19 @@ class EpochNamingTest {
   }
 
   @Test
-  void effects_do_not_wait_for_a_member_on_an_old_release_and_keep_their_ids_after_its_upgrade() {
-    answers(B, Feature.ALL);
-    answers(C, EARLIER);
-    applied(0, true);
-    assertThat(appended()).isEmpty();
-    assertThat(leader.ports.carried).isPositive();
-
-    answers(C, Feature.ALL);
-    leader.beat(1);
-
-    assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
-  }
-
-  /**
-   * A member that does not answer may have been stopped for a downgrade, and its older release
-   * could not read an epoch entry.
-   */
-  @Test
-  void a_silent_member_delays_the_first_epoch_entry_but_not_the_effects() {
-    silenceC();
-    applied(0, true);
-    assertThat(appended()).isEmpty();
-    assertThat(leader.ports.carried).isPositive();
-
-    answers(C, Feature.ALL);
-    leader.beat(1);
-
-    assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
-  }
-
-  @Test
-  void a_silent_member_causes_no_delay_if_the_log_already_has_an_epoch() {
+  void a_silent_member_does_not_delay_the_epoch() {
     silenceC();
 
-    applied(GROUP.incarnation() + 1, true);
+    applied(0, true);
 
     assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(1, GROUP.incarnation()));
+    assertThat(leader.ports.carried).isZero();
   }
 
   private void silenceC() {
-    answers(C, Feature.ALL);
+    answers(C);
     for (int i = 0; i < 100; i++) {
-      answers(B, Feature.ALL);
+      answers(B);
       leader.beat(1);
     }
   }

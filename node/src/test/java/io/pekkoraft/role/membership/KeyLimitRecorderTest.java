@@ -10,7 +10,6 @@ import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.RoleUnderTest;
@@ -32,7 +31,6 @@ class KeyLimitRecorderTest {
   }
 
   private void answers(NodeId member) {
-    leader.features = Feature.ALL;
     leader.restart(member, 100);
     leader.from(
         member,
@@ -62,17 +60,18 @@ class KeyLimitRecorderTest {
         .containsExactly(new SessionRequest.LimitKeys(LIMIT));
   }
 
-  /**
-   * A member that does not answer may have been stopped for a downgrade, and its older release
-   * could not read an entry that sets the limit.
-   */
   @Test
-  void a_silent_member_delays_only_the_first_limit_entry() {
+  void a_silent_member_does_not_delay_the_limit() {
     for (int i = 0; i < 100; i++) {
       answers(B);
       leader.beat(1);
     }
-    assertThat(appendedAt(new KeyRoom(LIMIT, LIMIT, false))).isEmpty();
+    assertThat(appendedAt(new KeyRoom(LIMIT, LIMIT, false)))
+        .containsExactly(new SessionRequest.LimitKeys(LIMIT));
+  }
+
+  @Test
+  void another_limit_is_replaced_even_if_the_key_table_is_empty() {
     assertThat(appendedAt(new KeyRoom(0, 2 * LIMIT, true)))
         .containsExactly(new SessionRequest.LimitKeys(LIMIT));
   }

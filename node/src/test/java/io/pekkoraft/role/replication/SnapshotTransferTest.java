@@ -14,9 +14,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.Member;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.NodeCommand;
@@ -25,15 +27,14 @@ import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.role.OutcomeTest;
-import io.pekkoraft.role.RecordingPorts;
 import io.pekkoraft.role.RoleUnderTest;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests snapshots that the leader pushes to a follower because the follower cannot fetch them
- * itself (Raft 7).
+ * Tests the message InstallSnapshot (Raft 7), and the snapshots that a member takes. A leader sends
+ * that message only to a witness, but a leader of 0.6.0 may also send it with parts of a state.
  */
 class SnapshotTransferTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
@@ -48,92 +49,54 @@ class SnapshotTransferTest {
         "hash-" + index);
   }
 
-  /** Returns a leader in term 3 whose log starts after entry 4. The log of b ends at entry 1. */
-  private static RoleUnderTest sendingToB() {
-    RoleUnderTest leader = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
-    leader.features = 0; // so the leader sends the snapshot, instead of having b fetch it
-    leader.recover(List.of(new LogBatch(new HardState(2, null), snapshot(LOG, 4), 0, List.of())));
+  /**
+   * Returns a leader in term 3 whose log starts after entry 4. The log of the witness b ends at
+   * entry 1.
+   */
+  private static RoleUnderTest sendingToWitness() {
+    Configuration members =
+        RoleUnderTest.configuration("a", "c").withVoter(new Member(B, 1, "pekko://b", true));
+    SnapshotDescriptor snapshot =
+        new SnapshotDescriptor(LOG[3].position(), LOG[3].hash(), members, "file", 10, "hash");
+    RoleUnderTest leader = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, members);
+    leader.recover(List.of(new LogBatch(new HardState(2, null), snapshot, 0, List.of())));
     leader.win().persistAll();
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
     leader.from(
         B, appendRefused(3).sentNanos(probe.sentNanos()).previousIndex(4).index(1).conflictTerm(1));
-    assertThat(leader.ports.partsRead).hasSize(1);
     return leader;
   }
 
-  private static void read(RoleUnderTest leader, long offset, int length) {
-    leader.deliver(
-        new NodeCommand.SnapshotPartRead(B, snapshot(LOG, 4), offset, new Bytes(new byte[length])));
-  }
-
   @Test
-  void parts_are_sent_in_order_until_the_snapshot_is_complete() {
-    RoleUnderTest leader = sendingToB();
-    read(leader, 0, 4);
-    leader.elapse(1);
-    InstallSnapshot part = leader.lastTo(B, InstallSnapshot.class);
-    leader.from(
-        B, installSnapshotReply(3).sentNanos(part.sentNanos()).snapshotIndex(4).nextOffset(4));
-    assertThat(leader.ports.partsRead.get(1).offset()).isEqualTo(4);
-    read(leader, 4, 4);
-    leader.elapse(1);
-    part = leader.lastTo(B, InstallSnapshot.class);
+  void a_witness_gets_one_message_without_the_state_and_then_the_log() {
+    RoleUnderTest leader = sendingToWitness();
+    assertThat(leader.sentTo(B, InstallSnapshot.class)).hasSize(1);
+    InstallSnapshot install = leader.lastTo(B, InstallSnapshot.class);
+    assertThat(install.snapshot().position()).isEqualTo(LOG[3].position());
+    assertThat(install.snapshot().hasState()).isFalse();
+    assertThat(leader.ports.partsRead).isEmpty();
+
     leader.forgetSent();
     leader.from(
-        B,
-        installSnapshotReply(3)
-            .sentNanos(part.sentNanos())
-            .snapshotIndex(4)
-            .nextOffset(10)
-            .done(true));
+        B, installSnapshotReply(3).sentNanos(install.sentNanos()).snapshotIndex(4).done(true));
 
     assertThat(leader.lastTo(B, AppendEntries.class).slice().previous().index()).isEqualTo(4);
   }
 
   @Test
-  void a_duplicated_answer_does_not_double_the_stream_of_parts() {
-    RoleUnderTest leader = sendingToB();
-    read(leader, 0, 4);
-    leader.elapse(1);
-    InstallSnapshot part = leader.lastTo(B, InstallSnapshot.class);
-    InstallSnapshotReply reply =
-        installSnapshotReply(3).sentNanos(part.sentNanos()).snapshotIndex(4).nextOffset(4).build();
-    leader.from(B, reply);
-    leader.from(B, reply);
-    read(leader, 4, 4);
-    leader.elapse(1);
-    leader.from(B, reply);
+  void a_lost_snapshot_is_sent_to_the_witness_again_after_an_election_timeout() {
+    RoleUnderTest leader = sendingToWitness();
+    for (int i = 0; i < 9; i++) {
+      leader.elapse(100);
+      keepQuorum(leader);
+    }
+    assertThat(leader.sentTo(B, InstallSnapshot.class)).hasSize(1);
 
-    assertThat(leader.ports.partsRead)
-        .extracting(RecordingPorts.Part::offset)
-        .containsExactly(0L, 4L, 8L);
+    for (int i = 0; i < 2; i++) {
+      leader.elapse(100);
+      keepQuorum(leader);
+    }
     assertThat(leader.sentTo(B, InstallSnapshot.class)).hasSize(2);
-  }
-
-  @Test
-  void a_lost_part_is_sent_again() {
-    RoleUnderTest leader = sendingToB();
-    read(leader, 0, 4);
-    for (int i = 0; i < 11; i++) {
-      leader.elapse(100);
-      keepQuorum(leader);
-    }
-
-    assertThat(leader.ports.partsRead).hasSize(2);
-    assertThat(leader.ports.partsRead.get(1).offset()).isZero();
-  }
-
-  @Test
-  void a_snapshot_file_that_cannot_be_read_is_not_asked_for_in_a_busy_loop() {
-    RoleUnderTest leader = sendingToB();
-    read(leader, 0, 0);
-    assertThat(leader.ports.partsRead).hasSize(1);
-
-    for (int i = 0; i < 11; i++) {
-      leader.elapse(100);
-      keepQuorum(leader);
-    }
-    assertThat(leader.ports.partsRead).hasSize(2);
   }
 
   private static void keepQuorum(RoleUnderTest leader) {

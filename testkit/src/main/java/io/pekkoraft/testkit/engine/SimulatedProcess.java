@@ -308,11 +308,6 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   @Override
-  public void takeStreamToSend() {
-    takeSnapshotToSend();
-  }
-
-  @Override
   public void restore(SnapshotDescriptor snapshot) {
     machine.restore(snapshot);
   }

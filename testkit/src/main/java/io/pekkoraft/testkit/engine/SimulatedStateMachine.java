@@ -242,7 +242,7 @@ final class SimulatedStateMachine {
     enqueue(() -> {
       NodeCommand report =
           toSend
-              ? applier.takeSnapshotToSend(true, this::writeInBackground)
+              ? applier.takeSnapshotToSend(this::writeInBackground)
               : applier.takeSnapshot(this::writeInBackground);
       if (report != null) {
         written(report);

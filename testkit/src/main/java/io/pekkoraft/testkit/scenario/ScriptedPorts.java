@@ -138,11 +138,6 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
-  public void takeStreamToSend() {
-    delegate.takeStreamToSend();
-  }
-
-  @Override
   public void restore(SnapshotDescriptor snapshot) {
     delegate.restore(snapshot);
   }

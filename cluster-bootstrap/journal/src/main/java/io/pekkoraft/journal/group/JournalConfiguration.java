@@ -15,8 +15,6 @@ import io.pekkoraft.log.NameRules;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,16 +118,13 @@ public record JournalConfiguration(
   }
 
   /**
-   * Returns the newest allowed version of the state machine. The name {@code journal-N} in {@code
-   * pekko-raft.without-features} holds back version N and all later ones. This choice has no
-   * setting of its own, because an older release would refuse an unknown key.
+   * Returns the newest allowed version of the state machine. The name {@code journal-3} in {@code
+   * pekko-raft.without-features} holds back version 3, which 0.6.0 does not know. This choice has
+   * no setting of its own, because 0.6.0 would refuse an unknown key.
    */
   private static int allowedVersion(Config all) {
-    List<String> heldBack = all.getStringList("pekko-raft.without-features");
-    return IntStream.range(1, JournalMachine.NEWEST_VERSION)
-        .filter(version -> heldBack.contains("journal-" + (version + 1)))
-        .findFirst()
-        .orElse(JournalMachine.NEWEST_VERSION);
+    boolean isHeldBack = all.getStringList("pekko-raft.without-features").contains("journal-3");
+    return isHeldBack ? 2 : JournalMachine.NEWEST_VERSION;
   }
 
   private static long bytes(Config all, String key, int shares) {

@@ -7,23 +7,23 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class HeldVersionTest {
   @ParameterizedTest
-  @CsvSource({"all, journal-2, 1", "3, journal-3, 2"})
+  @ValueSource(strings = {"all", "3"})
   void the_journal_keeps_its_version_while_the_without_features_setting_lists_the_next(
-      String replicas, String feature, int version) {
+      String replicas) {
     var kit =
         SimulatedEntities.KIT.config(
-            "pekko-raft { without-features = [%s], journal.replicas = %s }"
-                .formatted(feature, replicas));
+            "pekko-raft { without-features = [journal-3], journal.replicas = %s }"
+                .formatted(replicas));
     try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
       ApplicationCluster cluster = entities.cluster();
       entities.await(entities.diary("a", "1").append("one"));
       Explanation held = whyAtLeader(entities);
-      assertThat(held.status().version()).isEqualTo(version);
+      assertThat(held.status().version()).isEqualTo(2);
       assertThat(held.members()).anyMatch(line -> line.contains("without-features"));
 
       // Only a and b drop the setting. Member c keeps it, but the setting only stops a leader from

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Tests an operator's mistakes during an upgrade, or while moving member c to the machine d. At the
- * start of each test, the setting {@code without-features} keeps the journal at version 1, and the
+ * start of each test, the setting {@code without-features} keeps the journal at version 2, and the
  * journal contains the event "1".
  */
 @ExtendWith(QuietLog.class)
@@ -41,7 +41,7 @@ class RolloutSlipsTest {
       """;
 
   private final SimulatedEntities entities =
-      SimulatedEntities.start(KIT.config("pekko-raft.without-features = [journal-2, key-limit]"));
+      SimulatedEntities.start(KIT.config("pekko-raft.without-features = [journal-3]"));
   private final ApplicationCluster cluster = entities.cluster();
   private final Machine spare = cluster.world().add("d", cluster.system("a").name());
 
@@ -58,12 +58,12 @@ class RolloutSlipsTest {
   }
 
   @Test
-  void a_node_that_no_longer_disables_journal_version_2_activates_it_only_when_it_leads() {
+  void a_node_that_no_longer_disables_journal_version_3_activates_it_only_when_it_leads() {
     String leader = entities.leader();
     String forgotten = cluster.others(leader).get(0);
     restart(forgotten, WITHOUT_HOLD);
     assertThat(append(forgotten, "2")).isEqualTo("12");
-    assertThat(settledVersions()).containsOnly(1);
+    assertThat(settledVersions()).containsOnly(2);
 
     entities.await(
         cluster.on(

@@ -20,17 +20,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Member c restarts as an older version and needs a snapshot. A snapshot either holds the state as
- * a stream, or is a file list, which names the files of the state. The other members have file
- * lists, because taking a backup creates one.
+ * Member c restarts and needs a snapshot. A snapshot either holds the state as a stream, or is a
+ * file list, which names the files of the state. The other members have file lists, because taking
+ * a backup creates one.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
-class MemberWithoutFileListsTest {
+class FetchedFilesTest {
   private static final String GROUP = "counts";
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int COMMANDS = 100;
@@ -89,7 +90,9 @@ class MemberWithoutFileListsTest {
     }
   }
 
-  private void catchUpWithout(String features) {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "fetched-snapshots, epochs, file-lists, key-limit"})
+  void a_member_fetches_the_files_even_if_its_settings_name_retired_features(String features) {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> PekkoRaft.get(system).start(GROUP, new Count()))
             .config(
@@ -115,27 +118,10 @@ class MemberWithoutFileListsTest {
       cluster.start("c");
       cluster.await("c has a state", LIMIT, () -> !restoredFrom.isEmpty());
     }
+    assertThat(restoredFrom).containsExactly(Map.entry("files", COMMANDS));
   }
 
   private static RaftMember member(ApplicationCluster cluster, String name) {
     return PekkoRaft.get(cluster.system(name)).group(GROUP).orElseThrow();
-  }
-
-  @Test
-  void a_member_that_supports_file_lists_fetches_the_files() {
-    catchUpWithout("");
-    assertThat(restoredFrom).containsExactly(Map.entry("files", COMMANDS));
-  }
-
-  @Test
-  void a_member_without_file_lists_fetches_a_stream() {
-    catchUpWithout("file-lists, epochs");
-    assertThat(restoredFrom).containsExactly(Map.entry("stream", COMMANDS));
-  }
-
-  @Test
-  void a_member_that_cannot_fetch_snapshots_is_sent_a_stream() {
-    catchUpWithout("file-lists, epochs, fetched-snapshots");
-    assertThat(restoredFrom).containsExactly(Map.entry("stream", COMMANDS));
   }
 }
