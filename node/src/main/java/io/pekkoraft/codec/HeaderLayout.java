@@ -36,6 +36,14 @@ final class HeaderLayout {
    */
   private static final long RETIRED = 1 << 1 | 1 << 2 | 1 << 3 | 1 << 6;
 
+  /**
+   * The bits that the releases up to 0.3.0 knew. No message names the sender's release, so a sender
+   * is recognized as too old if it sets no other bit. That cannot be extended to later releases:
+   * 0.5.0 sends the same bits as 0.6.0, and 0.4.0 those of a member of 0.6.0 that has switched off
+   * {@code follower-commit} and {@code outvoting}.
+   */
+  private static final long OF_OLDER_RELEASES = 0b1_1111;
+
   private static final class Cached {
     private final byte[] bytes;
     private final Header header;
@@ -68,7 +76,7 @@ final class HeaderLayout {
 
   private static void writeFields(Output output, Header header) {
     GroupIdentity group = header.group();
-    long features = header.features() ^ RETIRED;
+    long features = (header.features() & ~Header.OLDER_RELEASE) ^ RETIRED;
     output.writeVarInt(
         NUMBERS_AND_LENGTHS
             + group.cluster().length()
@@ -128,7 +136,9 @@ final class HeaderLayout {
     String group = Fields.readName(input);
     NodeId from = NodeId.of(Fields.readName(input));
     NodeId to = NodeId.of(Fields.readName(input));
-    long features = Fields.readCounter(input, FEATURES) ^ RETIRED;
+    long bits = Fields.readCounter(input, FEATURES);
+    boolean isOlder = (bits & ~OF_OLDER_RELEASES) == 0;
+    long features = (bits ^ RETIRED) | (isOlder ? Header.OLDER_RELEASE : 0);
     return new Header(
         new GroupIdentity(cluster, group, groupIncarnation),
         from,

@@ -20,7 +20,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param toLife the receiver's boot id as the sender knows it, or {@link #UNKNOWN_LIFE} if the
  *     sender has not heard from the receiver yet
  * @param features one bit for each {@link Feature} that the sender supports, including features
- *     that the receiver's release does not know
+ *     that the receiver's release does not know. A received header may also have the bit {@link
+ *     #OLDER_RELEASE}
  */
 @InternalApi
 public record Header(
@@ -36,6 +37,12 @@ public record Header(
   /** Stands for an unknown boot id. No real boot id has this value. */
   public static final long UNKNOWN_LIFE = 0;
 
+  /**
+   * The bit that the codec adds to the features of a sender which it recognizes as older than
+   * 0.6.0. It is never sent.
+   */
+  public static final long OLDER_RELEASE = 1L << 63;
+
   /** Creates the header of a sender that supports all features of this version. */
   public Header(
       GroupIdentity group,
@@ -46,5 +53,10 @@ public record Header(
       long toIncarnation,
       long toLife) {
     this(group, from, fromIncarnation, fromLife, to, toIncarnation, toLife, Feature.ALL);
+  }
+
+  /** Returns whether the sender runs a release beside which this one does not work. */
+  public boolean isOfOlderRelease() {
+    return (features & OLDER_RELEASE) != 0;
   }
 }

@@ -72,6 +72,7 @@ record StatusReport(Role role, Subsystems subsystems) {
     StoppedApplying stopped = subsystems.applying.stopped();
     return Stream.of(
             subsystems.duplicates.isShared() ? subsystems.duplicates.reason() : role.reason(),
+            subsystems.peers.olderPeers().reason(),
             subsystems.staleDisk.reason(),
             awaitsElection() ? subsystems.copy.reason() : "",
             subsystems.noMember(),

@@ -32,6 +32,8 @@ public final class IdentityRule {
      * directory.
      */
     OWN_NAME,
+    /** The sender runs a release older than 0.6.0. */
+    OLDER_RELEASE,
     /** The sender is not in the configuration, and only members may send this message. */
     NOT_A_MEMBER,
     /** Two processes use the sender's id, so their messages may conflict. */
@@ -67,6 +69,9 @@ public final class IdentityRule {
     }
     if (header.from().equals(own.from())) {
       return Verdict.OWN_NAME;
+    }
+    if (header.isOfOlderRelease()) {
+      return Verdict.OLDER_RELEASE;
     }
     Member sender = configuration.member(header.from());
     boolean isMembershipNotice =

@@ -88,6 +88,8 @@ class MessageChecksTest {
     headers.put(header(B, A).toLife(8).build(), IdentityRule.Verdict.OTHER_LIFE);
     headers.put(header(B, A).fromIncarnation(2).build(), IdentityRule.Verdict.SENDER_INCARNATION);
     headers.put(header(A, A).build(), IdentityRule.Verdict.OWN_NAME);
+    headers.put(
+        header(B, A).features(Header.OLDER_RELEASE).build(), IdentityRule.Verdict.OLDER_RELEASE);
     return headers;
   }
 

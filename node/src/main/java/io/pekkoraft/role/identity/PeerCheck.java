@@ -26,6 +26,7 @@ public final class PeerCheck {
   private final PeerBootIds bootIds;
   private final DuplicateProcesses duplicates;
   private final StaleDiskCheck staleDisk;
+  private final OlderPeers olderPeers;
 
   public PeerCheck(NodeContext node, NodePorts ports) {
     this.node = node;
@@ -33,6 +34,7 @@ public final class PeerCheck {
     this.bootIds = node.bootIds();
     this.duplicates = new DuplicateProcesses(node, bootIds, peer -> staleDisk().outlives(peer));
     this.staleDisk = new StaleDiskCheck(node, ports.origin(), bootIds, duplicates);
+    this.olderPeers = new OlderPeers(node);
   }
 
   public DuplicateProcesses duplicates() {
@@ -41,6 +43,10 @@ public final class PeerCheck {
 
   public StaleDiskCheck staleDisk() {
     return staleDisk;
+  }
+
+  public OlderPeers olderPeers() {
+    return olderPeers;
   }
 
   /**
@@ -57,6 +63,7 @@ public final class PeerCheck {
     IdentityRule.Verdict verdict = decide(header, message);
     boolean accepted = verdict == IdentityRule.Verdict.ACCEPT;
     ports.heard(envelope, accepted, node.state().commitIndex());
+    olderPeers.heard(from, verdict);
     boolean forEarlierRun = verdict == IdentityRule.Verdict.OTHER_LIFE;
     boolean restarted = false;
     if (accepted || forEarlierRun || verdict == IdentityRule.Verdict.TWO_PROCESSES) {
