@@ -23,6 +23,7 @@ import io.pekkoraft.message.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -173,6 +174,7 @@ final class AdminCodec {
     } else if (answer instanceof RemoteAnswer.Status status) {
       output.writeByte(STATUS);
       writeStatus(output, status.status());
+      WireConditions.write(output, status.status());
     } else if (answer instanceof RemoteAnswer.Why why) {
       output.writeByte(EXPLANATION);
       writeExplanation(output, why.explanation());
@@ -242,7 +244,7 @@ final class AdminCodec {
           int kind = input.readByte();
           return switch (kind) {
             case GROUPS -> readGroups(input);
-            case STATUS -> new RemoteAnswer.Status(readStatus(input));
+            case STATUS -> new RemoteAnswer.Status(readConditions(input, readStatus(input)));
             case EXPLANATION -> new RemoteAnswer.Why(readExplanation(input));
             case FormingCodec.FOUNDING -> FormingCodec.foundingAnswer(input);
             case FormingCodec.INIT -> FormingCodec.initAnswer(input);
@@ -299,16 +301,18 @@ final class AdminCodec {
     }
     writeChanges(output, explanation.votes());
     writeChanges(output, explanation.changes());
+    WireConditions.write(output, explanation.status());
   }
 
   private static Explanation readExplanation(Input input) {
+    RaftStatus status = readStatus(input);
+    List<String> members = readLines(input);
+    List<String> requests = readLines(input);
+    List<Explanation.Queue> queues = readQueues(input);
+    List<Explanation.Change> votes = readChanges(input);
+    List<Explanation.Change> changes = readChanges(input);
     return new Explanation(
-        readStatus(input),
-        readLines(input),
-        readLines(input),
-        readQueues(input),
-        readChanges(input),
-        readChanges(input));
+        readConditions(input, status), members, requests, queues, votes, changes);
   }
 
   private static List<Explanation.Queue> readQueues(Input input) {
@@ -402,6 +406,7 @@ final class AdminCodec {
     Fields.writeVersion(output, status.version());
   }
 
+  /** Reads a status without its conditions, which are at the end of the answer. */
   private static RaftStatus readStatus(Input input) {
     GroupIdentity group = LogValues.readGroup(input);
     NodeId node = LogValues.readNode(input);
@@ -436,7 +441,32 @@ final class AdminCodec {
         Fields.readBoolean(input, "removed"),
         readAge(input),
         Fields.readVersion(input),
-        WireConditions.conditions(reason));
+        /* conditions= */ Set.of());
+  }
+
+  /** Reads the last field of an answer, and returns the status with those conditions. */
+  private static RaftStatus readConditions(Input input, RaftStatus status) {
+    return new RaftStatus(
+        status.group(),
+        status.node(),
+        status.role(),
+        status.term(),
+        status.leader(),
+        status.commitIndex(),
+        status.appliedIndex(),
+        status.durableIndex(),
+        status.lastIndex(),
+        status.firstIndex(),
+        status.snapshotIndex(),
+        status.configuration(),
+        status.reason(),
+        status.stopped(),
+        status.progress(),
+        status.autopilot(),
+        status.removed(),
+        status.age(),
+        status.version(),
+        WireConditions.read(input, status.reason()));
   }
 
   private static @Nullable Duration readAge(Input input) {

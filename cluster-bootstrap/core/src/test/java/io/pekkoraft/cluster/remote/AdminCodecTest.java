@@ -175,12 +175,56 @@ class AdminCodecTest {
     "STATE_UNWRITABLE, 'no snapshot can be written, so the log is filling up'",
     "EFFECTS_WAIT, 'effects wait to be carried out: 3, the oldest for 2 min'"
   })
-  void a_condition_is_sent_as_the_phrase_of_release_0_6_0(Condition condition, String released) {
-    RaftStatus status = received(STATUS.withReason(released));
+  void release_0_6_0_sends_and_gets_a_condition_as_a_phrase(Condition condition, String released) {
+    RaftStatus status = withoutField(STATUS.withReason(released));
 
     assertThat(status.conditions()).containsExactly(condition);
-    assertThat(received(status).reason()).isEqualTo(released);
-    assertThat(received(status.withReason("other words")).conditions()).containsExactly(condition);
+    assertThat(withoutField(status).reason()).isEqualTo(released);
+    assertThat(withoutField(status.withReason("other words")).conditions())
+        .containsExactly(condition);
+  }
+
+  @Test
+  void a_reason_that_quotes_the_phrase_of_a_condition_does_not_set_it() {
+    RaftStatus quoting = STATUS.withReason("the handler threw 'no snapshot can be written'");
+
+    assertThat(received(quoting)).isEqualTo(quoting);
+    assertThat(explained(quoting)).isEqualTo(quoting);
+  }
+
+  @Test
+  void the_conditions_survive_when_a_long_reason_is_cut() {
+    RaftStatus status =
+        withoutField(
+                STATUS.withReason(
+                    "on which a majority agrees; no snapshot can be written; effects wait to be"
+                        + " carried out"))
+            .withReason("long ".repeat(1000));
+
+    assertThat(received(status).conditions()).containsExactlyInAnyOrder(Condition.values());
+    assertThat(explained(status).conditions()).containsExactlyInAnyOrder(Condition.values());
+  }
+
+  @Test
+  void a_condition_of_a_later_release_is_ignored() {
+    byte[] encoded = AdminCodec.of(new RemoteAnswer.Status(STATUS)).array();
+    encoded[encoded.length - 1] = 0b100_0010;
+
+    assertThat(((RemoteAnswer.Status) AdminCodec.answer(new Bytes(encoded))).status().conditions())
+        .containsExactly(Condition.STATE_UNWRITABLE);
+  }
+
+  /** Sends a status without its last field, the conditions, as 0.6.0 writes and reads it. */
+  private static RaftStatus withoutField(RaftStatus sent) {
+    byte[] encoded = AdminCodec.of(new RemoteAnswer.Status(sent)).array();
+    Bytes shorter = new Bytes(Arrays.copyOf(encoded, encoded.length - 1));
+    return ((RemoteAnswer.Status) AdminCodec.answer(shorter)).status();
+  }
+
+  private static RaftStatus explained(RaftStatus sent) {
+    Explanation why = new Explanation(sent, List.of(), List.of(), List.of(), List.of(), List.of());
+    RemoteAnswer answer = AdminCodec.answer(AdminCodec.of(new RemoteAnswer.Why(why)));
+    return ((RemoteAnswer.Why) answer).explanation().status();
   }
 
   private static RaftStatus received(RaftStatus sent) {
