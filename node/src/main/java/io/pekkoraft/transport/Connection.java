@@ -17,9 +17,6 @@ public interface Connection {
     send(outgoing.head(), outgoing.body().toArray());
   }
 
-  /** Sets the negotiated protocol version. Until this call, only the oldest version may be used. */
-  default void useVersion(int version) {}
-
   /** Returns the number of bytes queued for sending. */
   long waitingBytes();
 

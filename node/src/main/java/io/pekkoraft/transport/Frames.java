@@ -22,11 +22,8 @@ final class Frames {
    */
   static final int VERSION = 2;
 
-  /** The first version that has the frame {@link #BATCH}. */
-  static final int BATCHES_SINCE = 2;
-
   /** The oldest supported protocol version. A process that supports only older ones is rejected. */
-  static final int OLDEST_VERSION = 1;
+  static final int OLDEST_VERSION = 2;
 
   /** The largest frame that is read. */
   static final int MAX_BYTES = Transport.MAX_BYTES;

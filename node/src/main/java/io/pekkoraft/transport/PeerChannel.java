@@ -330,7 +330,6 @@ final class PeerChannel {
         attempt = null;
         accepts = false;
         slowHandshakes = 0;
-        connection.useVersion(welcome.version());
         // Keep a connection that the peer opened meanwhile, because the peer may be using it.
         removeSilent();
         monitored = add(connection, welcome.bootId());

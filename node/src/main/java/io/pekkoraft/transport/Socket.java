@@ -40,7 +40,6 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   private final boolean usesTls;
   private Tls.@Nullable End tlsHandler;
   private @Nullable MessageBatch batch;
-  private boolean sendsBatches;
   private boolean flushing;
   private boolean closed;
 
@@ -71,7 +70,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
 
   @Override
   public void send(OutgoingMessage outgoing) {
-    if (sendsBatches && outgoing.length() <= MessageBatch.MAX_MESSAGE_BYTES) {
+    if (outgoing.length() <= MessageBatch.MAX_MESSAGE_BYTES) {
       addToBatch(outgoing);
       return;
     }
@@ -79,11 +78,6 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
     buffer.writeBytes(outgoing.head());
     outgoing.body().forEach(buffer::writeBytes);
     send(buffer);
-  }
-
-  @Override
-  public void useVersion(int version) {
-    sendsBatches = version >= Frames.BATCHES_SINCE;
   }
 
   private void addToBatch(OutgoingMessage outgoing) {

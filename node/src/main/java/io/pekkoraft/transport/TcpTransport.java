@@ -409,7 +409,6 @@ public final class TcpTransport {
       notAdmitted.remove(this);
       int version = Math.min(hello.version(), Frames.VERSION);
       connection.send(Frames.write(new Frames.Welcome(version, bootId)));
-      connection.useVersion(version);
       learn(hello.from(), hello.own());
       PeerChannel admitted = neighbour(hello.from()).channel(hello.traffic());
       channel = admitted;

@@ -28,8 +28,7 @@ class SocketTest {
     frames.add(messages);
   }
 
-  private void send(int version, List<String> messages) {
-    tapped.socket.useVersion(version);
+  private void send(List<String> messages) {
     for (String text : messages) {
       tapped.socket.send(
           new OutgoingMessage(
@@ -41,20 +40,14 @@ class SocketTest {
   @Test
   void small_messages_share_a_frame_and_no_message_overtakes_another() {
     String large = "x".repeat(MessageBatch.MAX_MESSAGE_BYTES);
-    send(2, List.of("a", "b", large, "c"));
+    send(List.of("a", "b", large, "c"));
     assertThat(frames).containsExactly(List.of("a", "b"), List.of(large), List.of("c"));
-  }
-
-  @Test
-  void a_peer_with_protocol_version_1_gets_a_separate_frame_for_each_message() {
-    send(1, List.of("a", "b"));
-    assertThat(frames).containsExactly(List.of("a"), List.of("b"));
   }
 
   @Test
   void a_full_batch_is_followed_by_another() {
     List<String> messages = IntStream.range(0, 200).mapToObj(i -> "%100d".formatted(i)).toList();
-    send(2, messages);
+    send(messages);
     assertThat(frames).hasSize(2);
     assertThat(frames.stream().flatMap(List::stream)).containsExactlyElementsOf(messages);
   }

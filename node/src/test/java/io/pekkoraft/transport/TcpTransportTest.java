@@ -411,19 +411,19 @@ class TcpTransportTest {
   @Test
   void a_handshake_needs_the_right_address_the_secret_and_a_supported_version() {
     Secret right = b.place.secret();
-    assertThat(answers(hello(1, "b", right))).containsExactly("welcome");
+    assertThat(answers(hello(2, "b", right))).containsExactly("welcome");
     assertThat(answers(hello(7, "b", right))).containsExactly("welcome");
-    assertThat(answers(hello(1, "b", a.place.secret())))
+    assertThat(answers(hello(2, "b", a.place.secret())))
         .containsExactly("not by the secret of this process", "closed");
-    assertThat(answers(hello(1, "c", right)))
+    assertThat(answers(hello(2, "c", right)))
         .containsExactly("this is pekko://shop@b:2551, not pekko://shop@c:2551", "closed");
-    assertThat(answers(hello(0, "b", right)))
-        .containsExactly("versions 1 to 2 are spoken here, not 0", "closed");
+    assertThat(answers(hello(1, "b", right)))
+        .containsExactly("versions 2 to 2 are spoken here, not 1", "closed");
   }
 
   @Test
   void a_malformed_or_missing_handshake_closes_the_connection() {
-    byte[] damaged = hello(1, "b", b.place.secret());
+    byte[] damaged = hello(2, "b", b.place.secret());
     damaged[20]++;
     assertThat(answers(damaged)).containsExactly("closed");
     assertThat(answers("GET / HTTP/1.1".getBytes(UTF_8))).containsExactly("closed");
@@ -438,7 +438,7 @@ class TcpTransportTest {
 
   @Test
   void a_malformed_message_is_dropped_and_the_connection_stays() {
-    RawClient speaks = new RawClient(a, b, hello(1, "b", b.place.secret()));
+    RawClient speaks = new RawClient(a, b, hello(2, "b", b.place.secret()));
     network.elapse(ROUND_TRIP);
     speaks.connection.send("?what".getBytes(UTF_8));
     speaks.connection.send("Mgood".getBytes(UTF_8));
@@ -486,7 +486,7 @@ class TcpTransportTest {
 
     @Override
     public void received(ByteBuffer frame) {
-      connection.send(Frames.refusal("versions 2 to 2 are spoken here, not 1"));
+      connection.send(Frames.refusal("versions 3 to 3 are spoken here, not 2"));
       connection.close();
     }
 
@@ -501,7 +501,7 @@ class TcpTransportTest {
       assertThat(a.say("b", "hello")).isFalse();
       network.elapse(PATIENCE / 10);
     }
-    String reason = "refused: versions 2 to 2 are spoken here, not 1";
+    String reason = "refused: versions 3 to 3 are spoken here, not 2";
     assertThat(a.obstacles).isNotEmpty().allMatch(told -> told.endsWith(reason));
   }
 

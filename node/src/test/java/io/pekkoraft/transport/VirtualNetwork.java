@@ -246,13 +246,6 @@ final class VirtualNetwork {
       }
     }
 
-    @Override
-    public void useVersion(int version) {
-      if (tapped != null) {
-        tapped.socket.useVersion(version);
-      }
-    }
-
     private void carry(ByteBuffer frame) {
       End to = other;
       if (closed || to == null) {
