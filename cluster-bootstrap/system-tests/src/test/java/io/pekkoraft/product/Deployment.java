@@ -152,7 +152,6 @@ final class Deployment {
   void startWithoutWorkloads(Node node) {
     ActorSystem<Void> system = node.machine.start(Behaviors.empty(), configs.of(node));
     node.machine.run(() -> node.newestProcess = new AppProcess(run, node, system));
-    run.oldRelease.started(node);
     run.operator.started(node);
   }
 
@@ -231,13 +230,10 @@ final class Deployment {
 
   /**
    * Kills all members before the groups are replaced, and waits for their leases to expire, as the
-   * manual requires. The remote client keeps running. The members will restart with the new
-   * release, because a replaced group begins with one member, and {@link OldRelease} cannot make a
-   * sole member act as an old one.
+   * manual requires. The remote client keeps running.
    */
   void stopAllMembers() {
     members().forEach(this::kill);
-    run.oldRelease.upgradeAtNextStart();
     run.story.tell("all members are killed");
     run.elapse(AppProcess.TIME_TO_LIVE.toMillis() + 500);
   }

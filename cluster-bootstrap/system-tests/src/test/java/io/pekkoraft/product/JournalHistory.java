@@ -256,8 +256,7 @@ final class JournalHistory {
   }
 
   Written newEvent(Recovered writer, Written previous) {
-    boolean isOrdered = isSecondVersion && !run.oldRelease.runsAt(writer.process.node);
-    Past past = new Past(era, stored(), ownWrites.get(writer.process), isOrdered);
+    Past past = new Past(era, stored(), ownWrites.get(writer.process), isSecondVersion);
     Written event = new Written(events.size(), previous, writer, nextMoment(), run.now(), past);
     events.add(event);
     return event;

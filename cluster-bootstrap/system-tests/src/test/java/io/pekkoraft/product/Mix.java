@@ -44,8 +44,6 @@ final class Mix {
     STRUCTURES(0.35),
     JOURNAL(0.45),
     PARTITIONS(0.25),
-    /** All processes begin with the journal of an {@link OldRelease}. */
-    OLD_JOURNAL(0.25),
     SLEEP(0.25),
     SPREADING(0.2),
     /**

@@ -26,7 +26,7 @@ final class Rules {
         "withLock",
         "semaphore",
         "latch");
-    needs("JOURNAL", "PARTITIONS", "OLD_JOURNAL", "placement", "entities", "durable states");
+    needs("JOURNAL", "PARTITIONS", "placement", "entities", "durable states");
     needs("entities", "events by tag", "events by slices", "projections");
     needs("durable states", "state changes");
     needs("SLEEP", "an unused group", "a rarely used group", "a lightly used group");
@@ -39,8 +39,6 @@ final class Rules {
       List.of(
           new Exclusion(
               "placement", "TWO_AND_A_WITNESS", "a cluster with a witness cannot use placement"),
-          new Exclusion(
-              "OLD_JOURNAL", "GROWN_FROM_ONE", "the test cannot make a sole member an old one"),
           new Exclusion(
               "SLEEP", "STANDBY", "a standby needs the autopilot, which keeps all groups awake"));
 

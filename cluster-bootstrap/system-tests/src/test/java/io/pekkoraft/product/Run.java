@@ -36,7 +36,6 @@ final class Run {
   final EffectReceiver effects;
   final RealFiles files;
   final Deployment deployment;
-  final OldRelease oldRelease;
   final Service service;
   final JournalOperator operator = new JournalOperator(this);
   final List<Workload> workloads = new ArrayList<>();
@@ -92,7 +91,6 @@ final class Run {
     idle = new IdleGroups(this);
     effects = new EffectReceiver(this);
     deployment = new Deployment(this);
-    oldRelease = new OldRelease(this);
     service = new Service(this);
     world
         .network()
@@ -132,7 +130,6 @@ final class Run {
       story.tell("--- " + operation.name());
       story.count(operation.name());
       operation.perform(this);
-      oldRelease.goOnWithUpgrade();
       isFaultPhase = true;
       RandomFaults.inject(this);
       isFaultPhase = false;
@@ -146,12 +143,26 @@ final class Run {
   private void checkAtRest() {
     Map<String, JournalHistory.Written> stored = journal.stored();
     service.await();
-    journal.atRest(stored, oldRelease.isSecondVersionInForce());
+    journal.atRest(stored, isSecondVersionInForce());
     idleClients.check();
     EvenLeaders.check(this);
     idle.check();
     checksAtRest.forEach(Runnable::run);
     world.check(); // Violations otherwise surface only when time advances.
+  }
+
+  /** Queries the leaders of the partitions, which advances virtual time. */
+  private boolean isSecondVersionInForce() {
+    if (!mix.has(Mix.Feature.JOURNAL)) {
+      return false;
+    }
+    for (Group partition : mix.partitions()) {
+      Node leader = deployment.leader(partition);
+      if (leader == null || leader.process().status(partition).version() < 2) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static String withoutTrace(Throwable failure) {

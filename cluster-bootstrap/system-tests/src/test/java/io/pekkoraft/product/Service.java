@@ -34,7 +34,6 @@ final class Service {
         break;
       }
       if (run.now() - checkBegan > LIMIT_NANOS / 2) {
-        run.oldRelease.upgradeThoseLeftBehind();
         run.deployment.select(node -> node.hasSecondPartitions).forEach(this::rejoinIfAsked);
       }
       if (run.now() - checkBegan

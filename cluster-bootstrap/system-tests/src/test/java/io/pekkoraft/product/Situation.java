@@ -68,8 +68,6 @@ enum Situation {
   ERASURE_COMPLETE,
   ERASURE_REPEATED,
   PAUSED_BUSY_HANDLER,
-  SERVED_BY_TWO_RELEASES,
-  JOURNAL_UPGRADED,
   NODE_DOWNED,
   EXPELLED_FOR_RESETS,
   /** A Cluster node was removed while its singleton was still busy. */
