@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -29,15 +28,6 @@ public final class MemberLookup {
   private final Supplier<? extends Collection<String>> configured;
   private final Clients clients;
   private final KnownEpochs epochs = KnownEpochs.ofAnyFormation();
-
-  /**
-   * The processes whose latest answer listed no members. A leader that answers this way runs
-   * version 0.2.0, whose messages carry no epoch. This set is needed because those messages can
-   * look as if they had one. Later versions put a hash of the epoch into the high bits of a
-   * counter. In version 0.2.0, the counter itself grows into those bits on the fourth day of a
-   * term.
-   */
-  private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
 
   /** The epoch in the latest answer of each process. */
   private final Map<String, Long> epochAt = new HashMap<>();
@@ -104,15 +94,8 @@ public final class MemberLookup {
     }
     epochAt.put(answer.process(), view.epoch());
     if (view.members().isEmpty()) {
-      withoutEpoch.add(answer.process());
-      return;
+      return; // The process is starting, or has no member.
     }
-    if (answer.process().equals(leader)) {
-      // Forget the other processes' empty answers. Those processes may just have been starting, and
-      // they are not asked again while the leader is known.
-      withoutEpoch.clear();
-    }
-    withoutEpoch.remove(answer.process());
     epochs.heard(view.epoch(), false, false);
     Set<String> next = new TreeSet<>(answer.process().equals(leader) ? Set.of(leader) : learned);
     next.addAll(view.members());
@@ -126,7 +109,7 @@ public final class MemberLookup {
   /** Returns whether the latest answer of the process came from an epoch that has been replaced. */
   public boolean isReplacedAt(String process) {
     long epoch = epochAt.getOrDefault(process, 0L);
-    return epoch != 0 && !mayBeCurrent(process, current -> current == epoch);
+    return epoch != 0 && !mayBeCurrent(current -> current == epoch);
   }
 
   /**
@@ -135,7 +118,7 @@ public final class MemberLookup {
    *
    * @param isOf tests whether the message belongs to a given epoch
    */
-  public boolean mayBeCurrent(String sender, LongPredicate isOf) {
-    return epochs.present() == 0 || epochs.hasUnreplaced(isOf) || withoutEpoch.contains(sender);
+  public boolean mayBeCurrent(LongPredicate isOf) {
+    return epochs.present() == 0 || epochs.hasUnreplaced(isOf);
   }
 }

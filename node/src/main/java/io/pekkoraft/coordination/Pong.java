@@ -90,8 +90,7 @@ public record Pong(
 
   /**
    * Returns the first counter value of an epoch. The value's high bits hold a hash of the epoch.
-   * The hash distinguishes two restores of the same backup, which use the same terms. It is part of
-   * the counter because older releases could not read an additional field.
+   * The hash distinguishes two restores of the same backup, which use the same terms.
    */
   static long firstCounter(long epoch) {
     return (Long.hashCode(epoch) & EPOCH_MASK) << COUNTER_BITS;
@@ -102,11 +101,9 @@ public record Pong(
     return counter >>> COUNTER_BITS == firstCounter(epoch) >>> COUNTER_BITS;
   }
 
-  /** Returns false if the counters contain different epoch hashes. Older releases send no hash. */
+  /** Returns false if the counters contain different epoch hashes. */
   boolean mayShareEpochWith(Pong other) {
-    long hash = counter >>> COUNTER_BITS;
-    long otherHash = other.counter >>> COUNTER_BITS;
-    return hash == otherHash || hash == 0 || otherHash == 0;
+    return counter >>> COUNTER_BITS == other.counter >>> COUNTER_BITS;
   }
 
   /** Compares by term, and then by counter. */

@@ -124,10 +124,10 @@ class HoldingTest {
   }
 
   @Test
-  void a_failover_from_a_leader_of_an_older_release_is_not_mistaken_for_a_restore() {
+  void a_failover_within_an_epoch_is_not_mistaken_for_a_restore() {
     holding.offer("x");
     ping(1_000);
-    hear(1_001, 1, 1, 1_000, X);
+    hear(1_001, 1, firstCounterOfRestoreAt(100), 1_000, X);
     assertThat(holding.tick(nanos(5_000))).containsExactly(new Lapsed("x", 5));
 
     ping(5_000);

@@ -311,7 +311,6 @@ final class GroupForming implements RemoteAdmin.Forming {
     return hasAnswered
         ? "the process at %s is not the member '%s' of the cluster '%s', or is still starting"
             .formatted(address, id, here.configuration().cluster())
-        : "'%s' at %s does not answer. All founders must run, with pekko-raft 0.4.0 or newer"
-            .formatted(id, address);
+        : "'%s' at %s does not answer. All founders must run".formatted(id, address);
   }
 }

@@ -184,8 +184,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
         raft.systemGroups.stream().filter(SystemGroup::isWithheld).map(SystemGroup::name).toList();
     withheld.forEach(Clients.of(system)::withhold);
     if (data != null) {
-      // Register the backup source before the groups. Other nodes assume that a process runs an
-      // older version if it reports groups but has no backup source.
+      // Register the backup source before the groups. The command-line tool expects an inventory
+      // from a process that reports groups.
       var local =
           new LocalBackups(
               data, raft.groups, Objects.requireNonNull(raft.awaited), raft.systemGroups);

@@ -92,7 +92,8 @@ public final class Layout {
 
   /**
    * Decodes a command. If the command needs a newer version of the state machine than {@code rules}
-   * stands for, it is rejected with the same message that older releases give.
+   * stands for, it is rejected as unknown. The message is part of the result, so it must not
+   * change.
    */
   static Command command(byte[] bytes, Rules rules) {
     return read("command", bytes, input -> readCommand(input, rules));

@@ -161,8 +161,7 @@ final class Registration {
           if (!(looked instanceof TypedOutcome.Answered<Answer> done)) {
             return CompletableFuture.completedFuture(true);
           }
-          List<Long> numbers = done.answer().numbers(); // empty if an older release answered
-          long holder = numbers.isEmpty() ? 0 : numbers.get(0);
+          long holder = done.answer().numbers().get(0);
           if (holder == 0 || isOwnSession(holder)) {
             return put(revision(done));
           }

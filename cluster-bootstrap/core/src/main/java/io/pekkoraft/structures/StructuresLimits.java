@@ -34,9 +34,9 @@ final class StructuresLimits {
   /**
    * The maximum size of the values in the answer to an update whose conditions failed. Without a
    * limit, a huge answer could exhaust the heap of all members each time they replay the log. Only
-   * version 1 of the state machine can reach this limit, and the answer is then shortened. Older
-   * releases of pekko-raft have no such limit, so their members give a different answer. To make
-   * such differences rare, the limit is as high as a small heap allows.
+   * version 1 of the state machine can reach this limit, and the answer is then shortened. A stored
+   * log may have been applied without this limit, and its replay then gives a different answer. To
+   * make such differences rare, the limit is as high as a small heap allows.
    */
   static final int MAX_UNMET_VALUE_BYTES = 16 << 20;
 

@@ -123,34 +123,15 @@ class RestoreBesideOriginalTest {
     }
   }
 
-  /**
-   * A coordinator is the leader of the coordination group, and grants leases. A coordinator of
-   * release 0.2.0 does not report the group's members, and its grants carry no epoch. Here the
-   * client learns the epoch from member b, which runs a newer release.
-   */
+  /** A coordinator is the leader of the coordination group, and grants leases. */
   @Test
-  void a_coordinator_of_0_2_0_is_trusted_after_an_upgraded_member_has_reported_the_epoch() {
+  void only_grants_of_the_current_epoch_are_trusted_while_a_process_is_starting() {
     try (Tallies tallies = new Tallies()) {
       MemberLookup lookup = lookupThatKnowsEpoch(tallies);
       answer(lookup, "a", List.of(), 0);
 
-      assertThat(lookup.mayBeCurrent(at("a"), epoch -> false)).isTrue();
-    }
-  }
-
-  /**
-   * In release 0.3.0 a coordinator reports the group's members but not the epoch. Its grants do
-   * carry the epoch.
-   */
-  @Test
-  void a_coordinator_of_0_3_0_is_trusted_only_if_its_grants_carry_the_current_epoch() {
-    try (Tallies tallies = new Tallies()) {
-      MemberLookup lookup = lookupThatKnowsEpoch(tallies);
-      answer(lookup, "a", List.of(), 0); // a's answer while it is still starting
-      answer(lookup, "a", BOTH, 0);
-
-      assertThat(lookup.mayBeCurrent(at("a"), epoch -> epoch == EPOCH)).isTrue();
-      assertThat(lookup.mayBeCurrent(at("a"), epoch -> epoch != EPOCH)).isFalse();
+      assertThat(lookup.mayBeCurrent(epoch -> epoch == EPOCH)).isTrue();
+      assertThat(lookup.mayBeCurrent(epoch -> epoch != EPOCH)).isFalse();
     }
   }
 

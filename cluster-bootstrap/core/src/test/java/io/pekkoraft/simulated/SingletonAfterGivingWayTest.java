@@ -81,4 +81,30 @@ class SingletonAfterGivingWayTest {
       assertThat(greatestToken).isGreaterThan(ofRestored);
     }
   }
+
+  /** The reverse case: b returns with its old data, and the restored group prefers it as host. */
+  @Test
+  void a_process_whose_member_was_replaced_by_a_restore_still_runs_the_singleton(
+      @TempDir Path files) {
+    try (ApplicationCluster cluster =
+        ApplicationTestKit.of(this::main).config("b", "pekko.cluster.app-version = 2").start()) {
+      cluster.await("a write", LIMIT, () -> !lastWriter.isEmpty());
+      RaftGroup member =
+          cluster.on("a", system -> PekkoRaft.get(system).group("coordination").orElseThrow());
+      Backup backup = new Backup(cluster, "a", member, files);
+      cluster.names().forEach(cluster::crash);
+      backup.restoreAt("a");
+      lastWriter = "";
+      cluster.start("a");
+      cluster.await("the restored node writes", LIMIT, () -> lastWriter.equals("a"));
+
+      cluster.start("b");
+      cluster.elapse(Duration.ofSeconds(10));
+      cluster.crash("a");
+      cluster.start("a");
+      lastWriter = "";
+
+      cluster.await("b writes", LIMIT, () -> lastWriter.equals("b"));
+    }
+  }
 }

@@ -4,10 +4,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import java.util.function.Predicate;
 
-/**
- * Makes the leader believe that a member runs release 0.3.0, which has only state machine version
- * 1.
- */
+/** Keeps a group in version 1 of its state machine, in which every new group begins. */
 public final class FirstVersion {
   private FirstVersion() {}
 

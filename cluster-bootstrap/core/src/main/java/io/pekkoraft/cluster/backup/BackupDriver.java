@@ -108,11 +108,6 @@ public final class BackupDriver {
     this.progress = progress;
     this.survey = survey;
     this.mayBlock = mayBlock(system);
-    if (!survey.older().isEmpty()) {
-      throw new IOException(
-          "a set needs pekko-raft 0.4.0 or newer in all processes, and these are older: %s. Until they are upgraded, use scheduled backups or RaftGroup.backup"
-              .formatted(String.join(", ", survey.older())));
-    }
     Optional<String> obstacle = survey.obstacle();
     if (obstacle.isPresent()) {
       throw new IOException(obstacle.get());

@@ -175,20 +175,21 @@ public final class BackupSchedule {
     if (settings.every().isZero()) {
       return;
     }
-    var mayBlock = BackupDriver.mayBlock(system);
-    BackupSchedule schedule =
-        new BackupSchedule(
-            GroupLogs.of(system),
-            settings,
-            groups,
-            listener,
-            TimeAndChance.of(system)::timeOfDayMicros,
-            mayBlock,
-            BackupAge.of(system));
-    Runnable look =
-        hasJournal
-            ? new SetSchedule(system, self, settings, groups, listener, schedule)::look
-            : schedule::look;
+    Runnable look;
+    if (hasJournal) {
+      look = new SetSchedule(system, self, settings, groups, listener)::look;
+    } else {
+      var schedule =
+          new BackupSchedule(
+              GroupLogs.of(system),
+              settings,
+              groups,
+              listener,
+              TimeAndChance.of(system)::timeOfDayMicros,
+              BackupDriver.mayBlock(system),
+              BackupAge.of(system));
+      look = schedule::look;
+    }
     Duration between = checkInterval(settings);
     system.scheduler().scheduleWithFixedDelay(between, between, look, checking(system));
   }
@@ -220,21 +221,6 @@ public final class BackupSchedule {
    * @return a stage that completes when all of them have finished or failed
    */
   CompletionStage<?> look() {
-    return look(group -> true);
-  }
-
-  /**
-   * Clears the reported problems and backup ages. {@link SetSchedule} calls this method whenever it
-   * does not need separate backups of each group from this process.
-   */
-  void rest() {
-    reported.keySet().forEach(group -> listener.troubled(group, ""));
-    reported.clear();
-    age.retain(String::isEmpty);
-  }
-
-  /** Begins the backups that are due for the selected groups. */
-  CompletionStage<?> look(Predicate<String> wanted) {
     age.retain(name -> {
       RaftGroup group = groups.get().get(name);
       return group != null && group.leadership() != null;
@@ -243,7 +229,7 @@ public final class BackupSchedule {
     groups
         .get()
         .forEach((name, group) -> {
-          if (group.leadership() == null || !wanted.test(name)) {
+          if (group.leadership() == null) {
             listener.troubled(name, "");
           } else if (underWay.containsKey(name)) {
             reportDelay(name);

@@ -33,7 +33,6 @@ public final class BackupSurvey {
   private final Duration timeout;
   private final Set<String> asked = new TreeSet<>();
   private final Set<String> answered = new TreeSet<>();
-  private final Set<String> older = new TreeSet<>();
   private final Map<NodeId, String> nodes = new TreeMap<>();
   private final Set<String> partitions = new TreeSet<>();
   private final Set<String> idle = new TreeSet<>();
@@ -76,10 +75,7 @@ public final class BackupSurvey {
   private synchronized List<String> add(String process, RemoteAnswer answer) {
     answered.add(process);
     if (!(answer instanceof Inventory inventory)) {
-      if (answer instanceof RemoteAnswer.Groups groups && !groups.all().isEmpty()) {
-        older.add(process);
-      }
-      return List.of();
+      return List.of(); // the process is starting, or has no data directory
     }
     if (!inventory.replicas().isEmpty()) {
       String named = inventory.replicas().get(0).group().cluster();
@@ -102,11 +98,6 @@ public final class BackupSurvey {
   /** Returns the addresses at which no process has answered. */
   public List<String> silent() {
     return asked.stream().filter(process -> !answered.contains(process)).toList();
-  }
-
-  /** Returns the processes that run a release too old to send backups to another process. */
-  public Set<String> older() {
-    return older;
   }
 
   Set<String> partitions() {

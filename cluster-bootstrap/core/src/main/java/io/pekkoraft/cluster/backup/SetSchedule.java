@@ -45,7 +45,6 @@ final class SetSchedule {
   private final BackupSchedule.Settings settings;
   private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
   private final BackupSchedule.Listener listener;
-  private final BackupSchedule separate;
   private final BackupAge age;
   private final Executor mayBlock;
   private final Executor checking;
@@ -68,22 +67,18 @@ final class SetSchedule {
 
   /**
    * @param self the Artery address of this process
-   * @param separate the per-group schedule, which is used instead while any process runs an older
-   *     release
    */
   SetSchedule(
       ActorSystem<?> system,
       String self,
       BackupSchedule.Settings settings,
       Supplier<? extends Map<String, ? extends RaftGroup>> groups,
-      BackupSchedule.Listener listener,
-      BackupSchedule separate) {
+      BackupSchedule.Listener listener) {
     this.system = system;
     this.self = self;
     this.settings = settings;
     this.groups = groups;
     this.listener = listener;
-    this.separate = separate;
     this.age = BackupAge.of(system);
     this.mayBlock = BackupDriver.mayBlock(system);
     this.checking = BackupSchedule.checking(system);
@@ -133,7 +128,6 @@ final class SetSchedule {
 
   private CompletionStage<?> lookOnce() {
     if (groups.get().values().stream().allMatch(group -> group.leadership() == null)) {
-      separate.rest();
       return rest();
     }
     return BackupSurvey.from(RemoteAdmin.of(system), self).thenComposeAsync(this::act, checking);
@@ -167,13 +161,6 @@ final class SetSchedule {
   }
 
   private CompletionStage<?> act(BackupSurvey survey) {
-    Optional<String> obstacle = survey.obstacle();
-    if (!survey.older().isEmpty()) {
-      return rest()
-          .thenAccept(done ->
-              separate.look(group -> obstacle.isEmpty() || !survey.partitions().contains(group)));
-    }
-    separate.rest();
     Holder driver =
         Stream.concat(survey.partitions().stream(), survey.groups().stream())
             .flatMap(group -> survey.leader(group).stream())

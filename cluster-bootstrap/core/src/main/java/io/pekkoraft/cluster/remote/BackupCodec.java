@@ -17,7 +17,7 @@ import io.pekkoraft.persistence.snapshot.IncomingBackup;
 final class BackupCodec {
   /**
    * A request for a process's {@link RemoteAnswer.Inventory} is encoded as a request for the list
-   * of groups, followed by this byte. Older releases ignore the byte, and answer with the list of
+   * of groups, followed by this byte. A process that has no inventory answers with the list of
    * groups.
    */
   static final int INVENTORY = 30;

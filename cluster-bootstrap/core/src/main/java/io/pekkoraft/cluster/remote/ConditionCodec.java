@@ -8,7 +8,7 @@ import io.pekkoraft.layout.Fields;
 final class ConditionCodec {
   /**
    * A request for a process's {@link RemoteAnswer.Condition} is encoded as a request for the list
-   * of groups, followed by this byte. Older releases ignore the byte, and answer with the list of
+   * of groups, followed by this byte. A process that has no condition answers with the list of
    * groups.
    */
   static final int CONDITION = 40;

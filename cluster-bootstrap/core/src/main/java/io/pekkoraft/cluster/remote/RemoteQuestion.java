@@ -14,15 +14,15 @@ public sealed interface RemoteQuestion {
   record Groups() implements RemoteQuestion {}
 
   /**
-   * Requests the groups that can be backed up. Releases up to 0.3.0 treat this request as {@link
-   * Groups}.
+   * Requests the groups that can be backed up. A process that is starting, or has no data
+   * directory, treats this request as {@link Groups}.
    */
   record Inventory() implements RemoteQuestion {}
 
   /**
-   * Asks whether the process is ready, and whether its entities can work. Releases up to 0.4.0
-   * treat this request as {@link Groups}, and so does a process that has neither a Pekko Cluster
-   * nor the journal.
+   * Asks whether the process is ready, and whether its entities can work. A process that is
+   * starting treats this request as {@link Groups}, and so does one that has neither a Pekko
+   * Cluster nor the journal.
    */
   record Condition() implements RemoteQuestion {}
 

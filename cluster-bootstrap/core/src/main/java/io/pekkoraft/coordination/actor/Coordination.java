@@ -96,7 +96,7 @@ public final class Coordination {
                 reply ->
                     members.addresses().contains(reply.from())
                             && own.mayHaveSent(reply)
-                            && members.mayBeCurrent(reply.from(), reply.pong()::showsEpoch)
+                            && members.mayBeCurrent(reply.pong()::showsEpoch)
                         ? reply.from()
                         : null);
     actor.set(sessionActor);
@@ -106,8 +106,7 @@ public final class Coordination {
 
   /**
    * Returns the application's version. If the application has kept Pekko's default version, the
-   * result is the empty string. The process then has the same version as processes on older
-   * releases of pekko-raft, which send none.
+   * result is the empty string. A ping has that value if its sender has no version.
    */
   private static String appVersion(ActorSystem<?> system) {
     String version = system.settings().config().getString("pekko.cluster.app-version");

@@ -114,9 +114,7 @@ public final class CoordinationSerializer extends FrameSerializer {
             readAll(input, CoordinationSerializer::readAcquisition),
             Fields.readBoolean(input, "leaving"),
             readAll(input, Input::readLong),
-            Fields.remaining(input) == 0
-                ? ""
-                : Fields.readText(input, "version", MAX_VERSION_BYTES));
+            Fields.readText(input, "version", MAX_VERSION_BYTES));
     return new Ping(session, sentNanos, revision, wishes);
   }
 

@@ -17,8 +17,9 @@ public record OwnGroup(LongSupplier epoch, Predicate<String> isMemberAt) {
   static final OwnGroup UNKNOWN = new OwnGroup(() -> 0, address -> false);
 
   /**
-   * Returns true if the reply is trusted. A reply from a known member is trusted even without the
-   * right epoch, because older releases send no epoch.
+   * Returns true if the reply is trusted. A reply from a known member is trusted in any epoch,
+   * because the local member may be the one that is left over. Its process still offers to host
+   * singletons, and must be able to start those that the new group assigns to it.
    */
   boolean mayHaveSent(CoordinatorReply reply) {
     long own = epoch.getAsLong();

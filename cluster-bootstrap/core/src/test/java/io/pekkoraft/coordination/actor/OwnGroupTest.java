@@ -34,8 +34,8 @@ class OwnGroupTest {
   }
 
   @Test
-  void a_known_member_is_trusted_in_any_epoch_because_older_releases_send_no_epoch() {
-    assertThat(own.mayHaveSent(reply("b", 0))).isTrue();
+  void a_known_member_is_trusted_in_any_epoch_because_the_local_member_may_be_outdated() {
+    assertThat(own.mayHaveSent(reply("b", 6))).isTrue();
     assertThat(own.mayHaveSent(reply("b", 3))).isTrue();
   }
 

@@ -23,10 +23,7 @@ public final class JournalStorage extends JournalValue {
     return tree.trees("nodes").stream().map(NodeStorage::new).toList();
   }
 
-  /**
-   * Returns the ids of the members that did not answer. Members that run release 0.3.0 never answer
-   * this request.
-   */
+  /** Returns the ids of the members that did not answer. */
   public List<String> silentNodes() {
     return tree.texts("silentNodes");
   }

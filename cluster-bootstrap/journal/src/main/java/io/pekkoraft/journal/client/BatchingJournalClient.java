@@ -314,12 +314,7 @@ public final class BatchingJournalClient implements JournalClient {
 
   @Override
   public CompletionStage<JournalPage<PartitionCondition>> condition() {
-    return reader.read(
-        link.epoch(),
-        new PageQuery.Condition(),
-        new PageQuery.LastStamp(),
-        ReadConsistency.linearizable(),
-        PartitionCondition::read);
+    return read(new PageQuery.Condition(), PartitionCondition::read);
   }
 
   @Override

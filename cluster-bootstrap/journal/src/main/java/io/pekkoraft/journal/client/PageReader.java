@@ -8,7 +8,6 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.PageQuery;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,33 +49,18 @@ final class PageReader {
           new JournalRequestException(
               Reason.INVALID, false, "The query is not valid: " + e.getMessage() + "."));
     }
-    return new Read<>(bytes, bytes, consistency, item).begin(epoch);
-  }
-
-  /**
-   * Reads a page, and falls back to {@code forOlder} if a member that runs an older release rejects
-   * the query.
-   */
-  <T> CompletableFuture<JournalPage<T>> read(
-      GroupEpoch epoch,
-      PageQuery query,
-      PageQuery forOlder,
-      ReadConsistency consistency,
-      Function<FieldInput, T> item) {
-    return new Read<>(query.encode(), forOlder.encode(), consistency, item).begin(epoch);
+    return new Read<>(bytes, consistency, item).begin(epoch);
   }
 
   private final class Read<T> {
-    private byte[] query;
-    private final byte[] forOlder;
+    private final byte[] query;
     private final ReadConsistency consistency;
     private final Function<FieldInput, T> item;
     private final long deadline = link.newDeadline();
     private final CompletableFuture<JournalPage<T>> page = new CompletableFuture<>();
 
-    Read(byte[] query, byte[] forOlder, ReadConsistency consistency, Function<FieldInput, T> item) {
+    Read(byte[] query, ReadConsistency consistency, Function<FieldInput, T> item) {
       this.query = query;
-      this.forOlder = forOlder;
       this.consistency = consistency;
       this.item = item;
     }
@@ -120,9 +104,6 @@ final class PageReader {
         }
       } else if (cause == Cause.CLOSED) {
         closed();
-      } else if (cause == Cause.INVALID && !Arrays.equals(query, forOlder)) {
-        query = forOlder;
-        attempt(epoch);
       } else if (!GroupLink.retries(cause)) {
         fail(Reason.UNAVAILABLE, "The journal refused a read: " + why + ".");
       } else if (link.nanosUntil(deadline) <= GroupLink.RETRY_AFTER.toNanos()) {

@@ -111,14 +111,11 @@ final class TopicWatch {
       }
     }
     long soon = link.deadlineAfter(AFTER_FAILURE);
-    // A member that runs release 0.3.0 rejects WritesAfter. The fallback query is sent instead, and
-    // its answer wakes all waiters.
     var unused =
         reader
             .read(
                 epoch,
-                new PageQuery.WritesAfter(after),
-                new PageQuery.LastStamp(),
+                () -> new PageQuery.WritesAfter(after),
                 ReadConsistency.notBefore(after + 1),
                 Write::read)
             .whenComplete((page, failure) -> {

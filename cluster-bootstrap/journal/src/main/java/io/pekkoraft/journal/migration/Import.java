@@ -76,8 +76,8 @@ final class Import {
       var inForce = ConditionWait.forVersion2(plan.system(), partition, VERSION_WAIT);
       if (!Blocking.await("read the replicated journal", inForce)) {
         run.note(
-            "A member is down or runs 0.3.0, so queries will not refuse an offset that the import"
-                + " has made invalid.");
+            "A member is down, so queries will not refuse an offset that the import has made"
+                + " invalid.");
         return;
       }
     }

@@ -205,8 +205,7 @@ final class EraseRun {
    * nodes without a report are noted by {@link #askHolders} instead.
    */
   private CompletionStage<Void> stopEntities(NodeSurvey survey) {
-    // Merge the lists of Cluster nodes from all reports. A node that runs release 0.4.0 sends no
-    // such list, but it appears in the lists of newer nodes.
+    // Merge the lists of Cluster nodes from all reports, because the nodes' views may differ.
     Set<String> nodes = new TreeSet<>();
     survey.reports().forEach(report -> nodes.addAll(report.texts("cluster")));
     nodes.retainAll(survey.reports().stream().map(report -> report.text("address")).toList());

@@ -180,9 +180,7 @@ public final class OperatorEndpoint implements Extension {
           .answer()
           .completeExceptionally(
               new TimeoutException(
-                  call.process()
-                      + " does not answer. It has to run the replicated journal of pekko-raft 0.4.0"
-                      + " or newer."));
+                  call.process() + " does not answer. It has to run the replicated journal."));
     }
     if (asked.answer().isDone()) {
       return;

@@ -8,8 +8,8 @@ public record OperationResult(Code code, long value) {
   public static final OperationResult DONE = new OperationResult(Code.DONE, 0);
 
   /**
-   * The partition has no room for new data. This result reuses the code {@code LOCKED}, because
-   * clients of release 0.3.0 would fail to read a new {@link Code}.
+   * The partition has no room for new data. The format has no {@link Code} for this result, and
+   * tells it from {@code LOCKED} by its number.
    */
   public static final OperationResult FULL = new OperationResult(Code.LOCKED, 1);
 

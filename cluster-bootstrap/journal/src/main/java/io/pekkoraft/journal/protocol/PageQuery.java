@@ -82,7 +82,7 @@ public sealed interface PageQuery {
   /**
    * Asks for the {@link RecentWrites} after a log index. The member has recorded every write from
    * the index in the page's {@code next} onwards. That index is 0 if the member has not begun to
-   * record writes. Members that run release 0.3.0 reject this query.
+   * record writes.
    */
   record WritesAfter(long index) implements PageQuery {
     @Override
@@ -92,8 +92,7 @@ public sealed interface PageQuery {
   }
 
   /**
-   * Asks for the {@link PartitionCondition}. The page is empty in version 1 of the state machine,
-   * and members that run release 0.3.0 reject this query.
+   * Asks for the {@link PartitionCondition}. The page is empty in version 1 of the state machine.
    */
   record Condition() implements PageQuery {
     @Override
@@ -214,8 +213,7 @@ public sealed interface PageQuery {
 
   /**
    * Asks a table for the ids that begin with a prefix. They are returned as {@link ScannedId}s, in
-   * key order. Ids whose data is deleted may be included, and are marked as deleted. Members that
-   * run release 0.3.0 reject this query, and all queries that follow it in this file.
+   * key order. Ids whose data is deleted may be included, and are marked as deleted.
    */
   record IdsIn(Table table, String prefix, String afterId, int max) implements PageQuery {
     public IdsIn {

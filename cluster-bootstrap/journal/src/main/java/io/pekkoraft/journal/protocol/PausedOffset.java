@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The value that replaces a projection's stored offset while the projection is paused. Because the
  * value is stored, the projection stays paused when it restarts or moves to another node. Storing
  * this value also raises the revision of the offset's durable state, which prevents a running
- * instance from storing another offset. Release 0.3.0 cannot read this value, so it does not run a
- * paused projection either.
+ * instance from storing another offset.
  *
  * @param offset the offset to resume from, or null if the projection begins with its first envelope
  */

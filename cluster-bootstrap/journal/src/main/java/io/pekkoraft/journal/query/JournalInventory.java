@@ -45,7 +45,10 @@ public final class JournalInventory {
 
   private JournalInventory() {}
 
-  /** Fails if a member of the partition may still run release 0.3.0. */
+  /**
+   * Fails while the partition runs version 1 of the state machine. A new partition, or one with old
+   * data, leaves that version only when all its members have answered.
+   */
   public static CompletionStage<Void> requireUpgraded(JournalClient partition) {
     return partition
         .condition()
@@ -54,8 +57,8 @@ public final class JournalInventory {
             throw new JournalRequestException(
                 JournalRequestException.Reason.UNAVAILABLE,
                 false,
-                "This needs pekko-raft 0.4.0 or newer on all members of the journal. Finish the"
-                    + " upgrade, and try again.");
+                "This needs version 2 of the journal, which begins when all its members run. Start"
+                    + " them, and try again.");
           }
         });
   }

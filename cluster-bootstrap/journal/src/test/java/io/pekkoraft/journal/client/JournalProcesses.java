@@ -12,7 +12,6 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.protocol.JournalBatch;
-import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -62,9 +61,6 @@ final class JournalProcesses {
     boolean losesEveryOtherOutcome;
     CompletableFuture<?> nextCommandWaitsFor = CompletableFuture.completedFuture(true);
 
-    /** Makes the members reject the queries that release 0.3.0 does not know. */
-    boolean rejectsNewQueries;
-
     EpochRoute around(EpochRoute group) {
       return new EpochRoute() {
         @Override
@@ -85,10 +81,7 @@ final class JournalProcesses {
         public CompletionStage<ReadOutcome> readIn(
             EpochBinding epoch, byte[] query, ReadConsistency consistency, Duration timeout) {
           reads++;
-          boolean isUnknown =
-              rejectsNewQueries && PageQuery.decode(query) instanceof PageQuery.WritesAfter;
-          return group.readIn(
-              epoch, isUnknown ? new byte[] {query[0], 99} : query, consistency, timeout);
+          return group.readIn(epoch, query, consistency, timeout);
         }
 
         @Override

@@ -123,15 +123,4 @@ class TopicWatchTest {
     write("many", 1, IntStream.range(0, 9000).mapToObj(n -> "t" + n).toList());
     assertThat(waits.woken()).containsExactly("forgotten");
   }
-
-  @Test
-  void with_members_of_0_3_0_each_write_wakes_all_queries() {
-    Waits waits = new Waits();
-    waits.caller.traffic.rejectsNewQueries = true;
-    waits.add("idle", Topic.eventsOf("idle"), waits.read());
-    assertThat(waits.woken()).isEmpty();
-
-    write("any", 1, List.of());
-    assertThat(waits.woken()).containsExactly("idle");
-  }
 }

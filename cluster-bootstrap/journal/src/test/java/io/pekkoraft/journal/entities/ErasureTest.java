@@ -246,7 +246,7 @@ class ErasureTest {
   }
 
   @Test
-  void with_an_older_member_events_can_be_listed_but_other_admin_requests_are_refused() {
+  void in_version_1_events_can_be_listed_but_other_admin_requests_are_refused() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       cluster
@@ -268,7 +268,7 @@ class ErasureTest {
                     "a",
                     admin ->
                         request.apply(admin).handle((done, thrown) -> String.valueOf(thrown))));
-        assertThat(failure).contains("Finish the upgrade");
+        assertThat(failure).contains("needs version 2 of the journal");
       }
       assertThat(
               entities.await(begin(cluster, "a", admin -> admin.events("Diary|1", 1, 9))).items())

@@ -17,8 +17,6 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.backup.BackupAge;
 import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.backup.BackupSet;
-import io.pekkoraft.cluster.backup.StoredBackup;
-import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.group.JournalGroup;
@@ -119,27 +117,19 @@ class ScheduledSetsTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // answerFor(null) makes a node answer like release 0.3.0
-  void with_an_older_node_each_leader_writes_its_own_backup_file_instead_of_a_set()
-      throws IOException {
+  void a_backup_file_that_is_newer_than_the_last_set_is_not_passed_over() throws IOException {
     try (SimulatedEntities entities =
-        SimulatedEntities.start(FOUR.config(schedule(backups, "2 s")))) {
+        SimulatedEntities.start(FOUR.config(schedule(backups, "5 s")))) {
       ApplicationCluster cluster = entities.cluster();
       cluster.await("a set", LIMIT, () -> !sets().isEmpty());
-      RemoteAdmin.of(cluster.system("c")).answerFor((RemoteAdmin.Source) null);
-      cluster.elapse(Duration.ofSeconds(3));
+      cluster.elapse(Duration.ofSeconds(1));
+      Path single = BackupSet.file(backups, GROUPS.get(0));
+      entities.await(
+          cluster.on("a", system -> member(system, GROUPS.get(0)).backup(single, LIMIT)));
 
-      assertThat(sets()).hasSize(1);
-      assertThat(StoredBackup.in(backups, name -> true, Assertions::fail))
-          .extracting(backup -> backup.group().group())
-          .containsAll(GROUPS);
-      assertThatThrownBy(() -> new OfflineTools(cluster, work).set("a", work))
-          .hasStackTraceContaining("these are older");
       assertThatThrownBy(() -> BackedUpGroups.of(List.of(backups), why -> {}))
           .hasMessageContaining("is newer than the set");
 
-      cluster.crash("c");
-      cluster.start("c");
       cluster.await("another set", LIMIT, () -> sets().size() == 2);
       assertThat(BackedUpGroups.of(List.of(backups), Assertions::fail).describe())
           .allMatch(line -> line.contains(sets().get(0).directory().toString()));

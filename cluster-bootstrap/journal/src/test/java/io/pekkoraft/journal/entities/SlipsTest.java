@@ -255,8 +255,9 @@ class SlipsTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // answerFor(null) makes a node answer like release 0.3.0
-  void a_restored_node_waits_for_a_node_of_an_old_release_that_reads_its_log() throws IOException {
+  @SuppressWarnings("NullAway") // answerFor(null) makes a node send no inventory
+  void the_status_of_a_node_that_reads_its_log_is_enough_to_make_a_restored_node_wait()
+      throws IOException {
     restore("c");
     cluster.crash("b");
     startUntilItReadsItsLog("b");

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The groups that have a member in one process of an application. The command-line tool sends a
- * separate request for each group, because a process that runs release 0.3.0 would not understand a
- * request for all groups.
+ * separate request for each group.
  */
 public final class ProcessGroups {
   /** The number of groups that are contacted concurrently. Small enough for Artery's queues. */
@@ -50,7 +49,7 @@ public final class ProcessGroups {
   private final Duration maxTimeout;
   private final Duration grace;
   private final SilentProcesses silent;
-  private @Nullable RemoteAnswer inventory;
+  private RemoteAnswer.@Nullable Inventory inventory;
 
   /**
    * @param maxTimeout the upper limit for the timeout of each request, except those of a survey
@@ -138,12 +137,7 @@ public final class ProcessGroups {
   public ApplicationGroups ofApplication() {
     Duration timeout = Collections.min(List.of(maxTimeout, grace.plus(INVENTORY_DELAY)));
     BackupSurvey survey = await(BackupSurvey.from(RemoteAdmin.of(system), process, timeout));
-    // A process that runs release 0.3.0 sends no inventory. If there are such processes, find their
-    // groups in another way: pick one group of this process, and ask each of its members which
-    // groups the member's process runs.
-    List<String> own = List.copyOf(unplaced().keySet());
-    Map<String, List<Node>> holders =
-        survey.older().isEmpty() ? new TreeMap<>() : holdersAmong(own.get(own.size() - 1));
+    Map<String, List<Node>> holders = new TreeMap<>();
     Set<String> foreign = foreignIn(survey);
     for (String name : survey.groups()) {
       for (BackupSurvey.Holder holder : survey.holders(name)) {
@@ -209,12 +203,11 @@ public final class ProcessGroups {
 
   /**
    * Returns the groups that should run in every process that has members. If the contacted process
-   * runs release 0.3.0, returns all its groups.
+   * is still starting, returns the groups that it has so far.
    */
   public Set<String> meantForAll() {
-    return inventory() instanceof RemoteAnswer.Inventory
-            && ask(new RemoteQuestion.Founding(List.of(), Map.of()))
-                instanceof RemoteAnswer.Founding founding
+    return ask(new RemoteQuestion.Founding(List.of(), Map.of()))
+            instanceof RemoteAnswer.Founding founding
         ? founding.groups().keySet()
         : Set.copyOf(names.all());
   }
@@ -243,11 +236,7 @@ public final class ProcessGroups {
     Map<String, List<Node>> holders = holdersAmong(placement);
     holders.keySet().removeIf(name -> !placementGroupOf(name).equals(placement));
     Map<String, Group> partitions = new TreeMap<>();
-    List<String> expected =
-        inventory() instanceof RemoteAnswer.Inventory known
-            ? known.partitions()
-            : PartitionNames.missingSiblings(holders.keySet());
-    expected.forEach(name -> partitions.put(name, group(process, name)));
+    inventory().partitions().forEach(name -> partitions.put(name, group(process, name)));
     holders.forEach((name, ofPartition) -> partitions.put(name, new Group(ofPartition, grace)));
     return partitions;
   }
@@ -281,22 +270,24 @@ public final class ProcessGroups {
 
   /**
    * Returns whether the group is the journal's placement group, and not an application's group
-   * whose name has the same suffix. A process that runs release 0.3.0 has no inventory. In that
-   * case, this looks for groups that are named like the placement group's partitions.
+   * whose name has the same suffix.
    */
   private boolean placesJournal(String name) {
-    return inventory() instanceof RemoteAnswer.Inventory known
-        ? known.partitions().stream().map(ProcessGroups::placementGroupOf).anyMatch(name::equals)
-        : !placedBy(name).isEmpty();
+    return inventory().partitions().stream()
+        .map(ProcessGroups::placementGroupOf)
+        .anyMatch(name::equals);
   }
 
   /**
-   * Returns the cached inventory of the process. A process that runs release 0.3.0 answers with its
-   * list of groups instead.
+   * Returns the cached inventory of the process. A process that has listed groups has one, unless
+   * it has restarted since.
    */
-  private RemoteAnswer inventory() {
+  private RemoteAnswer.Inventory inventory() {
     if (inventory == null) {
-      inventory = ask(new RemoteQuestion.Inventory());
+      if (!(ask(new RemoteQuestion.Inventory()) instanceof RemoteAnswer.Inventory answer)) {
+        throw RequestFailedException.refused("NoNode", process + " is still starting. Try again");
+      }
+      inventory = answer;
     }
     return inventory;
   }
