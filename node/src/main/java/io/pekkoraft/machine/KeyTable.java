@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each key is stored in one immutable byte array, called a <em>row</em>. Rows are indexed by a
  * hash table and by a queue ordered by expiry. Buckets are sorted, so lookups stay fast despite
  * collisions. They are also copied on write, so any thread may look up a key. The table stores
- * whole keys and not digests, because digests could collide, and members that run release 0.3.0
- * could not read a snapshot with digests.
+ * whole keys and not digests, because digests could collide.
  */
 final class KeyTable {
   /**

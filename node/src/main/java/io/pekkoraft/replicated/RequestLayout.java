@@ -17,7 +17,7 @@ final class RequestLayout {
   private RequestLayout() {}
 
   /**
-   * Returns whether this is the no-op command that clients of release 0.3.0 and earlier propose.
+   * Returns whether this is the no-op command that the logs of release 0.3.0 and earlier contain.
    */
   static boolean isProbe(byte[] command) {
     return command.length == 1 && command[0] == PROBE;
