@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The clock, timers and threads of a {@link RetryingClient}: those of an actor system in
- * production, virtual time in the simulator.
+ * The clock, timers and threads of a {@link GroupClient}: those of an actor system in production,
+ * virtual time in the simulator.
  */
 public interface ClientScheduler {
 

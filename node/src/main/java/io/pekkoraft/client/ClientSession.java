@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.Outcome.Cause;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.machine.SessionTable;
 import io.pekkoraft.message.Refusals;
 import java.time.Duration;
 import java.util.Iterator;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +27,20 @@ import org.jspecify.annotations.Nullable;
  * <p>The group stores a limited number of answers per session. Commands beyond that limit wait in a
  * backlog, and are numbered when they leave it. Only one thread at a time sends commands from the
  * backlog, which preserves their order.
+ *
+ * <p>A node has no member until its group is formed, and has a new one after it has rejoined. So
+ * the session follows its client's channel until it is open. After that it ends with its member. It
+ * is never reopened, because the caller would not notice that the first session had ended.
  */
-public final class ClientSession implements RaftSession {
+final class ClientSession implements RaftSession {
   /** How many keep-alives are sent within the time to live. */
   static final int KEEP_ALIVES = 3;
 
   private static final Outcome READY = new Outcome.Committed(0, new byte[0]);
 
-  private final RetryingClient client;
   private final ClientScheduler scheduler;
-  private final RequestChannel channel;
+  private final Supplier<RequestChannel> channels;
+  private final @Nullable RemoteLimits limits;
   private final Duration timeToLive;
   private final EpochBinding viewEpoch;
   private final SessionWindow window = new SessionWindow();
@@ -45,6 +51,9 @@ public final class ClientSession implements RaftSession {
 
   private final CompletableFuture<Boolean> endConfirmed = new CompletableFuture<>();
   private boolean isSendingBacklog;
+
+  /** The channel of the latest command; null before the first. It is fixed once {@link #id} is. */
+  private volatile @Nullable RequestChannel bound;
 
   /** The index of the entry that opened the session, or 0 if it is not open yet. */
   private long id;
@@ -62,22 +71,24 @@ public final class ClientSession implements RaftSession {
   private volatile @Nullable Outcome endReason;
 
   /**
+   * @param channels returns the client's present channel
+   * @param limits those of a remote client, or null at a member
    * @param viewEpoch the only epoch in which this session may be opened, or {@code
    *     EpochBinding.NONE} for any epoch; see {@code RaftClient.inEpoch}
    */
   ClientSession(
-      RetryingClient client,
       ClientScheduler scheduler,
-      RequestChannel channel,
+      Supplier<RequestChannel> channels,
+      @Nullable RemoteLimits limits,
       Duration timeToLive,
       EpochBinding viewEpoch) {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
       throw new IllegalArgumentException(
           "a session's time to live must be positive, not " + timeToLive);
     }
-    this.client = client;
     this.scheduler = scheduler;
-    this.channel = channel;
+    this.channels = channels;
+    this.limits = limits;
     this.timeToLive = RequestQueue.bounded(timeToLive);
     this.viewEpoch = viewEpoch;
   }
@@ -104,13 +115,18 @@ public final class ClientSession implements RaftSession {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout, Runnable afterWait) {
-    if (client.isClosed()) {
+    if (isClientClosed()) {
       return CompletableFuture.completedFuture(Refusals.CLIENT_OF_SESSION_CLOSED);
     }
     // Return a dependent stage. If the caller could cancel the original stage, the session would
     // never record the command as answered.
     return scheduler.handOver(
-        propose(command, timeout, viewEpoch, afterWait).thenApply(outcome -> outcome));
+        propose(command, timeout, viewEpoch, afterWait)
+            .thenApply(limits == null ? outcome -> outcome : limits::explained));
+  }
+
+  private boolean isClientClosed() {
+    return limits != null && limits.isClosed();
   }
 
   /**
@@ -122,17 +138,19 @@ public final class ClientSession implements RaftSession {
   CompletionStage<Outcome> propose(
       byte[] command, Duration timeout, EpochBinding commandEpoch, Runnable afterWait) {
     Objects.requireNonNull(command, "command");
-    if (timeout.isZero() || timeout.isNegative()) {
-      return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
-    }
+    Objects.requireNonNull(timeout, "timeout");
     long number = 0;
     CompletableFuture<Long> turn = null;
     synchronized (this) {
-      if (closed) {
-        return CompletableFuture.completedFuture(Refusals.SESSION_CLOSED);
+      Outcome refusal = closed ? Refusals.SESSION_CLOSED : bindTo(channels.get());
+      if (refusal != null) {
+        return CompletableFuture.completedFuture(refusal);
       }
-      if (window.size() + backlog.size() >= client.maxPerSession()) {
-        return CompletableFuture.completedFuture(new Outcome.Overloaded(channel.retryAfter()));
+      if (timeout.isZero() || timeout.isNegative()) {
+        return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
+      }
+      if (window.size() + backlog.size() >= maxPending()) {
+        return CompletableFuture.completedFuture(new Outcome.Overloaded(channel().retryAfter()));
       }
       if (isHeldUp()) {
         turn = new CompletableFuture<>();
@@ -144,6 +162,42 @@ public final class ClientSession implements RaftSession {
     return turn == null
         ? start(number, command, commandEpoch, timeout)
         : startInTurn(turn, command, commandEpoch, timeout, afterWait);
+  }
+
+  /** Makes the session use the given channel. Returns why it cannot, or else null. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
+  private @Nullable Outcome bindTo(RequestChannel present) {
+    if (present == bound) {
+      return null;
+    }
+    if (id != 0) {
+      return Refusals.sessionEnded(
+          "session " + id + " is over: the member that opened it has ended");
+    }
+    if (viewEpoch.excludesMember(present)) {
+      return Refusals.otherEpoch(present.epoch());
+    }
+    Outcome refusal = present.refusal();
+    if (refusal == null) {
+      bound = present;
+      opening = null;
+    }
+    return refusal;
+  }
+
+  private RequestChannel channel() {
+    return Objects.requireNonNull(bound);
+  }
+
+  /** Returns the limit on pending commands, which is at least the number of stored answers. */
+  private int maxPending() {
+    int ofClient = limits == null ? channel().capacity() : limits.maxRequests();
+    return Math.max(ofClient, SessionTable.MAX_ANSWERS);
+  }
+
+  private CompletionStage<Outcome> retried(
+      Duration timeout, Function<Duration, CompletionStage<Outcome>> attempt) {
+    return RetriedRequest.idempotent(scheduler, channel(), ResultType.COMMAND, timeout, attempt);
   }
 
   private CompletionStage<Outcome> startInTurn(
@@ -165,9 +219,11 @@ public final class ClientSession implements RaftSession {
               .thenApply(
                   last -> last instanceof Outcome.TimedOut ? new Outcome.TimedOut(timeout) : last);
         };
+    RequestChannel channel = channel();
     CompletableFuture<CompletionStage<Outcome>> started =
         turn.thenApply(channel.tracer().carried(start));
-    client.pauseUntil(started);
+    channel.countPaused(1);
+    var unused = started.whenComplete((any, failure) -> channel.countPaused(-1));
     scheduler.completeAfter(turn, timeout, () -> 0L);
     return started.thenCompose(outcome -> outcome);
   }
@@ -200,9 +256,7 @@ public final class ClientSession implements RaftSession {
 
   private CompletionStage<Outcome> start(
       long number, byte[] command, EpochBinding commandEpoch, Duration timeout) {
-    return client
-        .retryIdempotent(
-            ResultType.COMMAND, timeout, left -> ask(number, command, commandEpoch, left))
+    return retried(timeout, left -> ask(number, command, commandEpoch, left))
         .whenComplete((outcome, failure) -> answered(number));
   }
 
@@ -228,7 +282,7 @@ public final class ClientSession implements RaftSession {
     long askedNanos = scheduler.monotonicNanos();
     scheduler.completeAfter(ready, left, () -> new Outcome.TimedOut(left));
     return ready.thenCompose(
-        channel
+        channel()
             .tracer()
             .carried(outcome ->
                 outcome instanceof Outcome.Committed
@@ -259,8 +313,8 @@ public final class ClientSession implements RaftSession {
    */
   private CompletionStage<Outcome> send(
       long number, SessionRequest request, EpochBinding commandEpoch, Duration left) {
-    return channel
-        .submitOnce(request, left, inOwnEpoch().and(commandEpoch::admits))
+    return channel()
+        .submitOnce(request, left, inOwnEpoch().and(commandEpoch))
         .thenApply(outcome -> {
           if (outcome instanceof Outcome.Overloaded) {
             synchronized (this) {
@@ -305,23 +359,23 @@ public final class ClientSession implements RaftSession {
   private CompletableFuture<Outcome> open(Duration timeout) {
     CompletableFuture<Outcome> present = opening;
     if (present == null || present.isDone()) {
+      RequestChannel channel = channel();
       EpochBinding servedIn = new EpochBinding(channel.isRemote() ? 0 : channel.epoch());
-      LongPredicate inView = viewEpoch::admits;
       present =
           channel
               .submitOnce(
-                  new SessionRequest.Open(timeToLive.toNanos()),
-                  timeout,
-                  inView.and(servedIn::admits))
-              .thenApply(outcome -> opened(outcome, servedIn))
+                  new SessionRequest.Open(timeToLive.toNanos()), timeout, viewEpoch.and(servedIn))
+              .thenApply(outcome -> opened(outcome, channel, servedIn))
               .toCompletableFuture();
       opening = present;
     }
     return present;
   }
 
-  private synchronized Outcome opened(Outcome outcome, EpochBinding servedIn) {
-    if (outcome instanceof Outcome.Committed committed && id == 0) {
+  /** Ignores a session that an earlier member has opened, which then expires. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
+  private synchronized Outcome opened(Outcome outcome, RequestChannel by, EpochBinding servedIn) {
+    if (outcome instanceof Outcome.Committed committed && id == 0 && by == bound) {
       id = committed.index();
       epoch = servedIn;
       scheduleKeepAlive();
@@ -356,18 +410,16 @@ public final class ClientSession implements RaftSession {
   }
 
   private synchronized void keepAlive() {
-    if (closeSent || endReason != null || channel.isClosed() || (client.isClosed() && isIdle())) {
+    if (closeSent || endReason != null || channel().isClosed() || (isClientClosed() && isIdle())) {
       return;
     }
     SessionRequest keepAlive = new SessionRequest.KeepAlive(id, window.firstUnanswered());
     LongPredicate inEpoch = inOwnEpoch();
     var unused =
-        client
-            .retryIdempotent(
-                ResultType.COMMAND,
+        retried(
                 timeToLive,
                 left ->
-                    channel.submitOnce(keepAlive, left, inEpoch).thenApply(this::checkSessionEnd))
+                    channel().submitOnce(keepAlive, left, inEpoch).thenApply(this::checkSessionEnd))
             .thenRun(this::scheduleKeepAlive);
   }
 
@@ -399,9 +451,7 @@ public final class ClientSession implements RaftSession {
     LongPredicate inEpoch = inOwnEpoch();
     closeSent = true;
     var unused =
-        client
-            .retryIdempotent(
-                ResultType.COMMAND, timeToLive, left -> channel.submitOnce(end, left, inEpoch))
+        retried(timeToLive, left -> channel().submitOnce(end, left, inEpoch))
             .thenApply(this::checkSessionEnd)
             .thenAccept(last -> endConfirmed.complete(last.isAnswered() || endReason != null));
   }

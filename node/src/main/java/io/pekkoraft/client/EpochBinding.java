@@ -1,6 +1,7 @@
 package io.pekkoraft.client;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -11,7 +12,7 @@ import org.apache.pekko.annotation.InternalApi;
  * never reaches the log.
  */
 @InternalApi
-public final class EpochBinding {
+public final class EpochBinding implements LongPredicate {
 
   /** For requests that any epoch may serve. */
   public static final EpochBinding NONE = new EpochBinding(0);
@@ -42,5 +43,19 @@ public final class EpochBinding {
         || present == 0
         || epoch.get() == present
         || epoch.updateAndGet(bound -> bound == 0 ? present : bound) == present;
+  }
+
+  @Override
+  public boolean test(long present) {
+    return admits(present);
+  }
+
+  /**
+   * Returns whether the channel leads to a local member of another epoch. A member never changes
+   * its epoch, so one check before the first attempt is enough. A remote channel checks each
+   * attempt itself.
+   */
+  boolean excludesMember(RequestChannel channel) {
+    return !channel.isRemote() && !admits(channel.epoch());
   }
 }

@@ -46,7 +46,12 @@ public final class PatientClient {
     this.maxRequests = maxRequests;
     this.sessions =
         new SessionPool<>(
-            () -> client.session(TIME_TO_LIVE), TIME_TO_LIVE, true, scheduler, RequestTracer.NONE);
+            () -> client.session(TIME_TO_LIVE),
+            session -> false,
+            TIME_TO_LIVE,
+            true,
+            scheduler,
+            RequestTracer.NONE);
     this.untilLed = Retries.untilLed(scheduler::monotonicNanos, scheduler::sleep);
   }
 

@@ -66,9 +66,6 @@ final class RemoteClientActor {
      */
     void polled(@Nullable String whyNoLeader);
 
-    /** Whether a request is between two attempts, and so neither queued nor sent. */
-    boolean hasPausedRequests();
-
     /** Called when the actor has stopped. */
     void ended();
   }
@@ -294,7 +291,7 @@ final class RemoteClientActor {
     sender.forgetDone();
     boolean isIdle = sender.isIdle();
     boolean hasNoLeader = group.routeToLeader() == null;
-    boolean awaitsRetry = closing && listener.hasPausedRequests();
+    boolean awaitsRetry = closing && queue.hasPausedRequests();
     idleRounds = isIdle && queue.isEmpty() && !awaitsRetry ? idleRounds + 1 : 0;
     boolean isLastRound = idleRounds > IDLE_ROUNDS;
     boolean pollsAll = round % IDLE_ROUNDS == 0 || isLastRound || (hasNoLeader && !isIdle);

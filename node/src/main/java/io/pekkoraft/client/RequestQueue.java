@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -48,12 +49,13 @@ public final class RequestQueue implements RequestChannel {
   /** The longest timeout. It is effectively infinite, but cannot overflow in nanoseconds. */
   private static final Duration LONGEST = Duration.ofDays(365);
 
-  private static final LongPredicate ANY_EPOCH = EpochBinding.NONE::admits;
+  private static final LongPredicate ANY_EPOCH = EpochBinding.NONE;
 
   private final RequestSlots slots;
   private final RequestStatistics statistics = new RequestStatistics();
   private final Queue<ClientRequest> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean signalled = new AtomicBoolean();
+  private final AtomicInteger paused = new AtomicInteger();
   private final CompletableFuture<Done> drained = new CompletableFuture<>();
   private final LongSupplier monotonicNanos;
   private final long createdNanos;
@@ -195,7 +197,8 @@ public final class RequestQueue implements RequestChannel {
     return submitCommand(LogEntry.Kind.COMMAND, command, onlyInTerm, timeout, ANY_EPOCH);
   }
 
-  CompletionStage<Outcome> submit(byte[] command, Duration timeout, LongPredicate inEpoch) {
+  @Override
+  public CompletionStage<Outcome> submit(byte[] command, Duration timeout, LongPredicate inEpoch) {
     return submitCommand(LogEntry.Kind.COMMAND, command, 0, timeout, inEpoch);
   }
 
@@ -225,12 +228,8 @@ public final class RequestQueue implements RequestChannel {
     return submitCommand(LogEntry.Kind.SKIP, skip.toPayload(), 0, timeout, ANY_EPOCH);
   }
 
+  @Override
   public CompletionStage<ReadOutcome> submitRead(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    return submitRead(query, consistency, timeout, ANY_EPOCH);
-  }
-
-  CompletionStage<ReadOutcome> submitRead(
       byte[] query, ReadConsistency consistency, Duration timeout, LongPredicate inEpoch) {
     Objects.requireNonNull(consistency, "consistency");
     Objects.requireNonNull(query, "query");
@@ -312,7 +311,7 @@ public final class RequestQueue implements RequestChannel {
     if (request.timeout.isZero() || request.timeout.isNegative()) {
       return new Outcome.TimedOut(request.timeout);
     }
-    Outcome refusal = closed != null ? closed : draining;
+    Outcome refusal = refusal();
     if (refusal != null) {
       return refusal;
     }
@@ -420,13 +419,24 @@ public final class RequestQueue implements RequestChannel {
   // --- inspecting
 
   @Override
-  public boolean isClosed() {
-    return closed != null || draining != null;
+  public @Nullable Outcome refusal() {
+    return closed != null ? closed : draining;
+  }
+
+  @Override
+  public void countPaused(int change) {
+    paused.addAndGet(change);
+  }
+
+  /** Whether a request is between two attempts, and so neither queued nor sent. */
+  boolean hasPausedRequests() {
+    return paused.get() > 0;
   }
 
   /**
    * The limit on unanswered requests when no other member of the process has unanswered requests.
    */
+  @Override
   public int capacity() {
     return slots.capacity();
   }

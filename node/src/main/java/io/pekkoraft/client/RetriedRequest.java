@@ -13,9 +13,12 @@ import org.jspecify.annotations.Nullable;
  * help. Its result says "certainly not done" only if that is true of all attempts. A {@link
  * RetryPolicy} decides which failures are retried, and a subclass waits between the attempts.
  *
+ * <p>Its stages complete within their timeout, on the library's threads. Pass them through {@link
+ * ClientScheduler#handOver} before returning them to the application.
+ *
  * @param <R> the type of the result
  */
-abstract class RetriedRequest<R> {
+public abstract class RetriedRequest<R> {
   /** The timeout of the first attempt. It doubles whenever an attempt times out. */
   static final Duration FIRST_ATTEMPT = Duration.ofSeconds(2);
 
@@ -60,6 +63,32 @@ abstract class RetriedRequest<R> {
     this.attempt = attempt;
     this.attemptNanos = firstAttempt.toNanos();
     this.deadlineNanos = clock.getAsLong() + RequestQueue.bounded(timeout).toNanos();
+  }
+
+  /**
+   * Retries a read or an idempotent command.
+   *
+   * @param attempt sends the request once; its stage completes within the given timeout
+   */
+  public static <R> CompletionStage<R> idempotent(
+      ClientScheduler scheduler,
+      RequestChannel channel,
+      ResultType<R> type,
+      Duration timeout,
+      Function<Duration, CompletionStage<R>> attempt) {
+    return new OverChannel<>(scheduler, channel, type, RetryPolicy.IDEMPOTENT, timeout, attempt)
+        .start();
+  }
+
+  /** Retries a non-idempotent command as long as it has certainly not taken effect. */
+  static CompletionStage<Outcome> whileNotDone(
+      ClientScheduler scheduler,
+      RequestChannel channel,
+      Duration timeout,
+      Function<Duration, CompletionStage<Outcome>> attempt) {
+    return new OverChannel<>(
+            scheduler, channel, ResultType.COMMAND, RetryPolicy.WHILE_NOT_DONE, timeout, attempt)
+        .start();
   }
 
   /** Returns the delay before the next attempt, or null to stop retrying. */
@@ -142,5 +171,67 @@ abstract class RetriedRequest<R> {
     }
     String why = last instanceof Outcome.Rejected rejected ? rejected.reason() : last.toString();
     return type.failed(new Outcome.Indeterminate(unknown + "; asked again: " + why));
+  }
+
+  /** Pauses between the attempts, and backs off while the group is overloaded. */
+  private static final class OverChannel<R> extends RetriedRequest<R> {
+    /**
+     * How many times the pause after an {@code Overloaded} outcome may double. The client backs off
+     * because each refusal may cost a log entry.
+     */
+    private static final int MAX_DOUBLINGS = 3;
+
+    private final ClientScheduler scheduler;
+    private final RequestChannel channel;
+    private boolean hasDeadlineTimer;
+    private int overloads;
+
+    OverChannel(
+        ClientScheduler scheduler,
+        RequestChannel channel,
+        ResultType<R> type,
+        RetryPolicy policy,
+        Duration timeout,
+        Function<Duration, CompletionStage<R>> attempt) {
+      super(
+          scheduler::monotonicNanos,
+          policy,
+          channel.isRemote(),
+          type,
+          timeout,
+          FIRST_ATTEMPT,
+          channel.tracer().carried(attempt));
+      this.scheduler = scheduler;
+      this.channel = channel;
+    }
+
+    @Override
+    @Nullable Duration pauseAfter(Outcome failure) {
+      if (channel.isClosed()) {
+        return null;
+      }
+      if (failure instanceof Outcome.Overloaded full) {
+        return full.retryAfter().multipliedBy(1L << Math.min(overloads++, MAX_DOUBLINGS));
+      }
+      return channel.retryAfter();
+    }
+
+    @Override
+    void attemptAfter(Duration pause) {
+      if (!hasDeadlineTimer) { // ends the request even if the scheduler shuts down in a pause
+        hasDeadlineTimer = true;
+        scheduler.completeAfter(answer, Duration.ofNanos(leftNanos()), this::failureOfAll);
+      }
+      channel.countPaused(1);
+      if (!scheduler.schedule(pause, this::resume)) {
+        channel.countPaused(-1);
+        giveUp();
+      }
+    }
+
+    private void resume() {
+      channel.countPaused(-1);
+      attempt();
+    }
   }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +42,12 @@ final class SessionPool<S extends RaftSession> {
     boolean wasUsed;
 
     boolean hasRoom() {
-      return outstanding.get() < COMMANDS_PER_SESSION
-          && !(session instanceof ClientSession own && own.isHeldUp());
+      return outstanding.get() < COMMANDS_PER_SESSION && !isHeldUp.test(session);
     }
   }
 
   private final Supplier<S> open;
+  private final Predicate<S> isHeldUp;
   private final ClientScheduler scheduler;
   private final RequestTracer tracer;
   private final @Nullable Duration idleCheckEvery;
@@ -54,15 +55,18 @@ final class SessionPool<S extends RaftSession> {
   private boolean closed;
 
   /**
+   * @param isHeldUp whether to pass over a session, although it has few pending commands
    * @param closesIdle whether to close a session that was unused between two of its keep-alives
    */
   SessionPool(
       Supplier<S> open,
+      Predicate<S> isHeldUp,
       Duration timeToLive,
       boolean closesIdle,
       ClientScheduler scheduler,
       RequestTracer tracer) {
     this.open = open;
+    this.isHeldUp = isHeldUp;
     this.idleCheckEvery = closesIdle ? timeToLive.dividedBy(ClientSession.KEEP_ALIVES) : null;
     this.scheduler = scheduler;
     this.tracer = tracer;

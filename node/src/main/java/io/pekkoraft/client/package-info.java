@@ -2,7 +2,8 @@
  * Carries requests from callers to members, and their results back.
  *
  * <p>Every request waits in a {@link io.pekkoraft.client.RequestQueue}, which keeps its deadline.
- * {@link io.pekkoraft.client.RetryingClient} adds retries and sessions.
+ * {@link io.pekkoraft.client.GroupClient} adds retries and sessions, for members and remote clients
+ * alike.
  *
  * <p>A {@link io.pekkoraft.client.RemoteClient} serves a process without a member: its {@link
  * io.pekkoraft.client.RemoteClientActor} sends the requests to the {@link

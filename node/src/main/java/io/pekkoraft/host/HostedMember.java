@@ -1,7 +1,7 @@
 package io.pekkoraft.host;
 
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.client.DirectProposals;
+import io.pekkoraft.client.RequestChannel;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +9,10 @@ import java.util.function.LongConsumer;
 import org.apache.pekko.Done;
 
 /** The internal handle of a member that runs in this process. */
-public interface HostedMember extends RaftGroup, DirectProposals {
+public interface HostedMember extends RaftGroup {
+
+  /** Returns the channel that takes this member's requests. */
+  RequestChannel channel();
 
   /**
    * Returns a stage that completes when the member's actors have stopped and released their names

@@ -6,18 +6,17 @@ import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.ClientScheduler;
-import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.GroupClient;
+import io.pekkoraft.client.RequestChannel;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.client.ResultType;
-import io.pekkoraft.client.RetryingClient;
+import io.pekkoraft.client.RetriedRequest;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
@@ -58,7 +57,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** The handle of a member that runs in this process. */
-final class LocalRaftGroup implements HostedMember {
+final class LocalRaftGroup extends GroupClient implements HostedMember {
   private static final String STOPPED = Refusals.MEMBER_HAS_STOPPED.reason();
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
@@ -84,7 +83,6 @@ final class LocalRaftGroup implements HostedMember {
   private final TimeAndChance time;
   private final Completions completions;
   private final RequestQueue requestQueue;
-  private final RetryingClient retries;
   private final ActorRef<NodeCommand> node;
   private final DecisionHistory history;
   private final FlightRecorder recorder;
@@ -113,6 +111,7 @@ final class LocalRaftGroup implements HostedMember {
       AddressBook book,
       EffectWatch effects,
       Backups backups) {
+    super(ClientScheduler.of(system));
     this.effects = effects;
     this.book = book;
     this.backups = backups;
@@ -123,8 +122,6 @@ final class LocalRaftGroup implements HostedMember {
     this.listeners = listeners;
     this.stop = stop;
     this.requestQueue = requestQueue;
-    this.retries =
-        new RetryingClient(ClientScheduler.of(system), requestQueue, requestQueue.capacity());
     this.node = node;
     this.history = history;
     this.recorder = recorder;
@@ -132,13 +129,8 @@ final class LocalRaftGroup implements HostedMember {
   }
 
   @Override
-  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return completions.handOver(proposeDirectly(command.clone(), timeout));
-  }
-
-  @Override
-  public CompletionStage<Outcome> proposeDirectly(byte[] command, Duration timeout) {
-    return requestQueue.submit(command, timeout);
+  public RequestChannel channel() {
+    return requestQueue;
   }
 
   @Override
@@ -147,38 +139,8 @@ final class LocalRaftGroup implements HostedMember {
   }
 
   @Override
-  public CompletionStage<ReadOutcome> read(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    return readShared(Objects.requireNonNull(query, "query").clone(), consistency, timeout);
-  }
-
-  @Override
-  public CompletionStage<ReadOutcome> readShared(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    return completions.handOver(requestQueue.submitRead(query, consistency, timeout));
-  }
-
-  @Override
   public boolean isSuccessor() {
     return listeners.leaderTerm() >= GroupIdentity.TERMS;
-  }
-
-  @Override
-  public long epoch() {
-    return requestQueue.epoch();
-  }
-
-  @Override
-  public RaftSession session(Duration timeToLive) {
-    return retries.session(timeToLive, EpochBinding.NONE);
-  }
-
-  @Override
-  public CompletionStage<Outcome> proposeOnce(
-      String key, Duration remembered, byte[] command, Duration timeout) {
-    SessionRequest request =
-        SessionRequest.Keyed.of(key, RequestQueue.bounded(remembered), command);
-    return completions.handOver(retries.submitOnce(request, timeout, EpochBinding.NONE));
   }
 
   @Override
@@ -198,7 +160,7 @@ final class LocalRaftGroup implements HostedMember {
     return removal == null
         ? CompletableFuture.completedFuture(
             new Outcome.Rejected("no effect with this id waits at this member"))
-        : completions.handOver(retries.submitOnce(removal, timeout, EpochBinding.NONE));
+        : submitOnce(removal, timeout);
   }
 
   @Override
@@ -241,10 +203,12 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public CompletionStage<InputStream> backup(Duration timeout) {
-    return completions.handOver(
-        backups.open(
-            retries.retryIdempotent(ResultType.READ, timeout, requestQueue::submitReadBarrier),
-            within(timeout, ignored -> {})));
+    return completions.handOver(backups.open(readBarrier(timeout), within(timeout, ignored -> {})));
+  }
+
+  private CompletionStage<ReadOutcome> readBarrier(Duration timeout) {
+    return RetriedRequest.idempotent(
+        scheduler(), requestQueue, ResultType.READ, timeout, requestQueue::submitReadBarrier);
   }
 
   @Override
@@ -283,8 +247,7 @@ final class LocalRaftGroup implements HostedMember {
   @Override
   public CompletionStage<Long> currentIndex(Duration timeout) {
     return completions.handOver(
-        retries
-            .retryIdempotent(ResultType.READ, timeout, requestQueue::submitReadBarrier)
+        readBarrier(timeout)
             .thenCompose(read ->
                 read instanceof ReadOutcome.Answered done
                     ? CompletableFuture.completedFuture(done.index())

@@ -53,8 +53,12 @@ class PausedRetryTest {
     try {
       RequestQueue queue = new RequestQueue(1, () -> 0, Duration.ofMillis(1));
       CompletableFuture<Outcome> answer =
-          new RetryingClient(ClientScheduler.of(system), queue)
-              .retryIdempotent(ResultType.COMMAND, Duration.ofHours(1), this::attempt)
+          RetriedRequest.idempotent(
+                  ClientScheduler.of(system),
+                  queue,
+                  ResultType.COMMAND,
+                  Duration.ofHours(1),
+                  this::attempt)
               .toCompletableFuture();
       retryIsPaused.get(60, TimeUnit.SECONDS);
 

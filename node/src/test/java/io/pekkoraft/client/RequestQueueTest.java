@@ -79,7 +79,7 @@ class RequestQueueTest {
     Outcome committed = new Outcome.Committed(1, COMMAND);
     queue.submit(COMMAND, SECOND);
     queue.draw().get(0).complete(new Outcome.NoLeader("test"));
-    queue.submitRead(COMMAND, ReadConsistency.linearizable(), SECOND);
+    queue.submitRead(COMMAND, ReadConsistency.linearizable(), SECOND, EpochBinding.NONE);
     queue.draw().get(0).complete(committed);
     assertThat(times).isEmpty();
 
@@ -117,7 +117,10 @@ class RequestQueueTest {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
     List<Outcome> failures = new ArrayList<>();
     queue.setFailureListener(failures::add);
-    var read = queue.submitRead(COMMAND, ReadConsistency.local(), SECOND).toCompletableFuture();
+    var read =
+        queue
+            .submitRead(COMMAND, ReadConsistency.local(), SECOND, EpochBinding.NONE)
+            .toCompletableFuture();
     var change = queue.submitMembers(members, members, SECOND).toCompletableFuture();
     List<ClientRequest> drawn = queue.draw();
     ReadOutcome answered = new ReadOutcome.Answered(3, COMMAND);

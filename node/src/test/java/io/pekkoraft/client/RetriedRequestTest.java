@@ -26,10 +26,11 @@ class RetriedRequestTest {
         };
     ActorTestKit kit = ActorTestKit.create();
     try {
-      RetryingClient client = new RetryingClient(ClientScheduler.of(kit.system()), queue);
+      ClientScheduler scheduler = ClientScheduler.of(kit.system());
       Duration hour = Duration.ofHours(1);
-      assertThat(client.retryIdempotent(ResultType.COMMAND, hour, unanswered)).isNotDone();
-      assertThat(client.retryWhileNotDone(hour, unanswered)).isNotDone();
+      assertThat(RetriedRequest.idempotent(scheduler, queue, ResultType.COMMAND, hour, unanswered))
+          .isNotDone();
+      assertThat(RetriedRequest.whileNotDone(scheduler, queue, hour, unanswered)).isNotDone();
     } finally {
       kit.shutdownTestKit();
     }

@@ -23,7 +23,8 @@ class SessionPoolTest {
   private final List<String> calls = new ArrayList<>();
   private int opened;
   private final SessionPool<Session> pool =
-      new SessionPool<>(Session::new, MINUTE, false, new ManualScheduler(), RequestTracer.NONE);
+      new SessionPool<>(
+          Session::new, session -> false, MINUTE, false, new ManualScheduler(), RequestTracer.NONE);
 
   private final class Session implements RaftSession {
     private final long id = ++opened;

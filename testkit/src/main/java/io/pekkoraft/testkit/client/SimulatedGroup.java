@@ -4,25 +4,22 @@ import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
-import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.callback.ApplicationErrors;
-import io.pekkoraft.client.ClientScheduler;
-import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.GroupClient;
 import io.pekkoraft.client.Readiness;
-import io.pekkoraft.client.RetryingClient;
+import io.pekkoraft.client.RequestChannel;
 import io.pekkoraft.host.Listeners;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.message.OutcomeEncoding;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.SimulatedProcess;
 import io.pekkoraft.testkit.engine.SimulationListener;
@@ -40,11 +37,11 @@ import org.jspecify.annotations.Nullable;
  * The application's handle to a simulated member. Requests are processed while virtual time passes,
  * and their stages complete on the simulation thread.
  */
-public final class SimulatedGroup implements RaftGroup, SimulationListener {
+public final class SimulatedGroup extends GroupClient implements RaftGroup, SimulationListener {
   private final Simulator simulation;
   private final SimulatedMember node;
   private final Requests requests;
-  private final RetryingClient client;
+  private final SimulatedChannel channel;
   private volatile @Nullable Leadership leadership;
   private @Nullable CompletableFuture<Done> stopped;
 
@@ -54,12 +51,11 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   private @Nullable Listeners listeners;
 
   public SimulatedGroup(Simulator simulation, SimulatedMember node, Requests requests) {
+    super(new SimulatedClientScheduler(simulation));
     this.simulation = simulation;
     this.node = node;
     this.requests = requests;
-    this.client =
-        new RetryingClient(
-            new SimulatedClientScheduler(simulation), new SimulatedChannel(simulation, node));
+    this.channel = new SimulatedChannel(simulation, node, requests);
     settled(node);
     simulation.listen(this);
   }
@@ -134,45 +130,25 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   }
 
   @Override
-  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return proposeInTerm(0, command, timeout);
+  protected RequestChannel channel() {
+    return channel;
+  }
+
+  /** Returns this handle, because a simulated group never leaves its epoch. */
+  @Override
+  public RaftClient inEpoch(long epoch) {
+    return this;
   }
 
   @Override
   public CompletionStage<Outcome> proposeInTerm(long term, byte[] command, Duration timeout) {
     byte[] copy = Objects.requireNonNull(command, "command").clone();
-    Objects.requireNonNull(timeout, "timeout");
-    CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    requests.enter(
-        answer, () -> simulation.operations().propose(node, copy, term, timeout, answer::complete));
-    return answer;
-  }
-
-  @Override
-  public CompletionStage<ReadOutcome> read(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    byte[] copy = Objects.requireNonNull(query, "query").clone();
-    Objects.requireNonNull(consistency, "consistency");
-    Objects.requireNonNull(timeout, "timeout");
-    CompletableFuture<ReadOutcome> answer = new CompletableFuture<>();
-    requests.enter(
-        answer,
-        () ->
-            simulation
-                .operations()
-                .read(
-                    node,
-                    copy,
-                    consistency,
-                    timeout,
-                    outcome -> answer.complete(OutcomeEncoding.decodeRead(outcome))));
-    return answer;
+    return channel.submitInTerm(term, copy, Objects.requireNonNull(timeout, "timeout"));
   }
 
   @Override
   public RaftSession session(Duration timeToLive) {
-    return new VirtualSession(
-        simulation, node, requests, client.session(timeToLive, EpochBinding.NONE));
+    return new VirtualSession(simulation, node, requests, super.session(timeToLive));
   }
 
   @Override
@@ -187,10 +163,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
         answer,
         () -> {
           Consumer<Outcome> answered = simulation.commands().sent(node, CommandNumbers.NONE, copy);
-          var unused =
-              client
-                  .submitOnce(request, timeout, EpochBinding.NONE)
-                  .thenAccept(answered.andThen(answer::complete));
+          var unused = submitOnce(request, timeout).thenAccept(answered.andThen(answer::complete));
         });
     return answer;
   }
@@ -314,10 +287,5 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
                 reply.toCompletableFuture());
       }
     };
-  }
-
-  /** Returns a scheduler that runs this member's clients on virtual time. */
-  public ClientScheduler scheduler() {
-    return new SimulatedClientScheduler(simulation);
   }
 }

@@ -89,6 +89,7 @@ public final class LocalMember extends MemberRequests {
       Participation participation,
       StateMachine stateMachine,
       Consumer<OperatorException> onFailure) {
+    super(ClientScheduler.of(here.system()));
     this.here = here;
     this.diskSpace = diskSpace;
     this.hasNamedFounders = participation instanceof Participation.Forms;
@@ -354,8 +355,7 @@ public final class LocalMember extends MemberRequests {
 
   @Override
   public CompletionStage<Done> whenReady(Duration timeout) {
-    return Readiness.await(
-        ClientScheduler.of(here.system()), timeout, () -> status().thenApply(RaftHealth::of));
+    return Readiness.await(scheduler(), timeout, () -> status().thenApply(RaftHealth::of));
   }
 
   @Override

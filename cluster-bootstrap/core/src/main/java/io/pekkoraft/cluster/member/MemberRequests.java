@@ -3,15 +3,13 @@ package io.pekkoraft.cluster.member;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.api.RaftSession;
-import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.api.WaitingEffects;
-import io.pekkoraft.client.DirectProposals;
-import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.GroupClient;
+import io.pekkoraft.client.RefusingChannel;
+import io.pekkoraft.client.RequestChannel;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.log.Configuration;
@@ -31,10 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Forwards requests to the running local member. While no member runs, requests are rejected
  * immediately, with an outcome that says why.
  */
-public abstract class MemberRequests implements RaftMember, DirectProposals {
+public abstract class MemberRequests extends GroupClient implements RaftMember {
 
   /** The value that {@link #epoch} returns while no member runs. */
   private volatile long lastEpoch;
+
+  MemberRequests(ClientScheduler scheduler) {
+    super(scheduler);
+  }
 
   /**
    * Returns the running member. Returns null until the group is formed, and while the node rejoins
@@ -46,21 +48,9 @@ public abstract class MemberRequests implements RaftMember, DirectProposals {
   abstract boolean takesNoPart();
 
   @Override
-  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    Objects.requireNonNull(command, "command");
-    Objects.requireNonNull(timeout, "timeout");
-    RaftGroup running = running();
-    return running == null
-        ? CompletableFuture.completedFuture(withoutGroup())
-        : running.propose(command, timeout);
-  }
-
-  @Override
-  public CompletionStage<Outcome> proposeDirectly(byte[] command, Duration timeout) {
+  protected RequestChannel channel() {
     HostedMember running = running();
-    return running == null
-        ? CompletableFuture.completedFuture(withoutGroup())
-        : running.proposeDirectly(command, timeout);
+    return running == null ? new RefusingChannel(withoutGroup()) : running.channel();
   }
 
   @Override
@@ -73,32 +63,10 @@ public abstract class MemberRequests implements RaftMember, DirectProposals {
         : running.proposeInTerm(term, command, timeout);
   }
 
-  Outcome withoutGroup() {
+  private Outcome withoutGroup() {
     return takesNoPart()
         ? new Outcome.MemberFailed(whyNotStarted())
         : new Outcome.NoLeader(whyNotStarted());
-  }
-
-  @Override
-  public CompletionStage<ReadOutcome> read(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    return readShared(Objects.requireNonNull(query, "query").clone(), consistency, timeout);
-  }
-
-  @Override
-  public CompletionStage<ReadOutcome> readShared(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    Objects.requireNonNull(consistency, "consistency");
-    Objects.requireNonNull(timeout, "timeout");
-    RaftGroup running = running();
-    return running == null
-        ? CompletableFuture.completedFuture(new ReadOutcome.Refused(withoutGroup()))
-        : running.readShared(query, consistency, timeout);
-  }
-
-  @Override
-  public RaftSession session(Duration timeToLive) {
-    return new MemberSession(this, timeToLive, EpochBinding.NONE);
   }
 
   @Override
@@ -114,22 +82,6 @@ public abstract class MemberRequests implements RaftMember, DirectProposals {
       lastEpoch = running.epoch();
     }
     return lastEpoch;
-  }
-
-  @Override
-  public RaftClient inEpoch(long epoch) {
-    return new MemberInEpoch(this, epoch);
-  }
-
-  @Override
-  public CompletionStage<Outcome> proposeOnce(
-      String key, Duration remembered, byte[] command, Duration timeout) {
-    Objects.requireNonNull(command, "command");
-    Objects.requireNonNull(timeout, "timeout");
-    RaftGroup running = running();
-    return running == null
-        ? CompletableFuture.completedFuture(withoutGroup())
-        : running.proposeOnce(key, remembered, command, timeout);
   }
 
   @Override
