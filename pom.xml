@@ -898,6 +898,31 @@
                   <exclude>io.pekkoraft.testkit.Picture#of(io.pekkoraft.testkit.Simulation)</exclude>
                   <exclude>io.pekkoraft.testkit.Picture#of(io.pekkoraft.testkit.Simulation,int)</exclude>
                   <exclude>io.pekkoraft.testkit.linearizability.KeyValue*</exclude>
+                  <!-- These are abstract now, in interfaces that users must not implement. -->
+                  <exclude>io.pekkoraft.api.RaftClient#epoch()</exclude>
+                  <exclude>io.pekkoraft.api.RaftClient#inEpoch(long)</exclude>
+                  <exclude>io.pekkoraft.api.RaftClient#isSuccessor()</exclude>
+                  <exclude>io.pekkoraft.api.RaftClient#proposeOnce(java.lang.String,java.time.Duration,byte[],java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftClient#read(byte[],io.pekkoraft.api.ReadConsistency,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftClient#session(java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftClient#whenReady(java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#backup(java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#backup(java.nio.file.Path,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#changeMembers(io.pekkoraft.log.Configuration,io.pekkoraft.log.Configuration,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#events()</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#giveUpEffect(java.lang.String,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#incrementalBackup(java.nio.file.Path,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#record()</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#skip(long,long,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#snapshot(java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#staleBackup(java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#staleBackup(java.nio.file.Path,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#subscribe(java.util.function.Consumer)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#subscribe(org.apache.pekko.actor.typed.ActorRef)</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#waitingEffects()</exclude>
+                  <exclude>io.pekkoraft.api.RaftGroup#why()</exclude>
+                  <exclude>io.pekkoraft.api.RaftSession#closeAsync()</exclude>
+                  <exclude>io.pekkoraft.api.RaftSession#epoch()</exclude>
                   <!-- These are internal now. -->
                   <exclude>io.pekkoraft.cluster.PekkoRaft#session()</exclude>
                   <exclude>io.pekkoraft.coordination.Ping</exclude>

@@ -3,7 +3,6 @@ package io.pekkoraft.api;
 import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -65,11 +64,7 @@ public interface RaftClient {
    *     there is none. It never completes exceptionally
    * @throws NullPointerException if an argument is null
    */
-  default CompletionStage<ReadOutcome> read(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    return CompletableFuture.completedFuture(
-        new ReadOutcome.Refused(new Outcome.Rejected(getClass().getName() + " answers no reads")));
-  }
+  CompletionStage<ReadOutcome> read(byte[] query, ReadConsistency consistency, Duration timeout);
 
   /** Like {@link #read}, without a copy of the query, which the caller must never change. */
   @InternalApi
@@ -88,9 +83,7 @@ public interface RaftClient {
    *     leader measures this time, and periods without a leader do not count
    * @throws IllegalArgumentException if {@code timeToLive} is not positive
    */
-  default RaftSession session(Duration timeToLive) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no sessions");
-  }
+  RaftSession session(Duration timeToLive);
 
   /**
    * Proposes a command with an idempotency key. The command takes effect at most once per key, even
@@ -106,10 +99,8 @@ public interface RaftClient {
    * @throws IllegalArgumentException if {@code key} is empty or too long, or if {@code remembered}
    *     is not positive
    */
-  default CompletionStage<Outcome> proposeOnce(
-      String key, Duration remembered, byte[] command, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no sessions");
-  }
+  CompletionStage<Outcome> proposeOnce(
+      String key, Duration remembered, byte[] command, Duration timeout);
 
   /**
    * Returns the group's epoch, as far as this client knows it. The epoch changes when the group is
@@ -119,18 +110,14 @@ public interface RaftClient {
    * @return the epoch, or 0 while it is unknown. A view from {@link #inEpoch} returns the epoch
    *     that it is bound to
    */
-  default long epoch() {
-    return 0;
-  }
+  long epoch();
 
   /**
    * Returns whether the present epoch began with a recovery or a restore. The result may be false
    * until this client has found a leader of that epoch.
    */
   @InternalApi
-  default boolean isSuccessor() {
-    return false;
-  }
+  boolean isSuccessor();
 
   /**
    * Returns a view of this client whose commands, reads and sessions are served in one epoch only.
@@ -142,10 +129,7 @@ public interface RaftClient {
    *
    * @param epoch the epoch to bind to, or 0 for the epoch that serves the view's first request
    */
-  default RaftClient inEpoch(long epoch) {
-    long present = epoch();
-    return epoch == 0 || present == 0 || epoch == present ? this : new OtherEpoch(this, epoch);
-  }
+  RaftClient inEpoch(long epoch);
 
   /**
    * Waits until the group can serve requests through this client. A member is ready when it has a
@@ -168,8 +152,5 @@ public interface RaftClient {
    * @return a stage that fails with a {@link java.util.concurrent.TimeoutException} when the
    *     timeout has passed. The exception's message says what the group is waiting for
    */
-  default CompletionStage<Done> whenReady(Duration timeout) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(getClass().getName() + " cannot wait for its group"));
-  }
+  CompletionStage<Done> whenReady(Duration timeout);
 }

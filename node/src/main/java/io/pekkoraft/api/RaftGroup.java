@@ -6,8 +6,6 @@ import io.pekkoraft.log.NodeId;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -87,13 +85,8 @@ public interface RaftGroup extends RaftClient {
    * @param timeout how long new members have to catch up
    * @return a stage that completes within {@code timeout}, and never completes exceptionally
    */
-  default CompletionStage<MembershipOutcome> changeMembers(
-      Configuration expected, Configuration wanted, Duration timeout) {
-    return CompletableFuture.completedFuture(
-        new MembershipOutcome.Refused(
-            MembershipOutcome.Refusal.IMPOSSIBLE,
-            getClass().getName() + " cannot change the members"));
-  }
+  CompletionStage<MembershipOutcome> changeMembers(
+      Configuration expected, Configuration wanted, Duration timeout);
 
   /**
    * Makes all members skip a committed command. Use it to get past a command at which the state
@@ -111,18 +104,13 @@ public interface RaftGroup extends RaftClient {
    * @return the same as {@link #propose}. The outcome is {@code Committed} once this member or the
    *     leader has skipped the command, or {@code Rejected} with a reason if it cannot be skipped
    */
-  default CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout) {
-    return CompletableFuture.completedFuture(
-        new Outcome.Rejected(getClass().getName() + " cannot skip commands"));
-  }
+  CompletionStage<Outcome> skip(long index, long chainHash, Duration timeout);
 
   /**
    * Returns the effects that wait to be carried out, as far as this member has applied the log.
    * Only the leader knows how their attempts have ended. The call does not block.
    */
-  default WaitingEffects waitingEffects() {
-    return new WaitingEffects(0, List.of());
-  }
+  WaitingEffects waitingEffects();
 
   /**
    * Removes a waiting effect on all members, so that it is not tried again. An attempt that has
@@ -131,10 +119,7 @@ public interface RaftGroup extends RaftClient {
    * @param id the {@link Effect#id}, as {@link #waitingEffects} lists it
    * @return the same as {@link #propose}. The outcome is {@code Rejected} if no such effect waits
    */
-  default CompletionStage<Outcome> giveUpEffect(String id, Duration timeout) {
-    return CompletableFuture.completedFuture(
-        new Outcome.Rejected(getClass().getName() + " cannot give effects up"));
-  }
+  CompletionStage<Outcome> giveUpEffect(String id, Duration timeout);
 
   /**
    * Makes this member write a snapshot of its state and discard the log entries that the snapshot
@@ -149,10 +134,7 @@ public interface RaftGroup extends RaftClient {
    *     that this member had applied at the time of the call. If no snapshot is written, the stage
    *     fails with the reason within {@code timeout}, or at once if the member has stopped
    */
-  default CompletionStage<Long> snapshot(Duration timeout) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(getClass().getName() + " takes no snapshots"));
-  }
+  CompletionStage<Long> snapshot(Duration timeout);
 
   /**
    * Takes a backup of the running group. The backup contains this member's state at one log entry,
@@ -168,10 +150,7 @@ public interface RaftGroup extends RaftClient {
    *     Reading the stream blocks, and the caller must close it. The stage fails in the same way as
    *     the one returned by {@link #snapshot}
    */
-  default CompletionStage<InputStream> backup(Duration timeout) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(getClass().getName() + " makes no backups"));
-  }
+  CompletionStage<InputStream> backup(Duration timeout);
 
   /**
    * Takes a backup like {@link #backup(Duration)}, and writes it to a file.
@@ -180,10 +159,7 @@ public interface RaftGroup extends RaftClient {
    *     and has been verified
    * @return a stage with the index of the last entry in the backup
    */
-  default CompletionStage<Long> backup(Path file, Duration timeout) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(getClass().getName() + " makes no backups"));
-  }
+  CompletionStage<Long> backup(Path file, Duration timeout);
 
   /**
    * Takes a backup like {@link #backup(Path, Duration)}, but stores the files of a {@link
@@ -192,28 +168,20 @@ public interface RaftGroup extends RaftClient {
    * backup uses a hard link to it. Always copy, move or delete {@code file} and its {@code .files}
    * directory together. For other state machines, this method is the same as {@code backup}.
    */
-  default CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
-    return backup(file, timeout);
-  }
+  CompletionStage<Long> incrementalBackup(Path file, Duration timeout);
 
   /**
    * Takes a backup like {@link #backup(Duration)}, but without asking the other members, so it
    * works without a majority. It contains what this member has applied: <b>confirmed writes may be
    * missing</b>. {@code bin/raft restore} shows it as possibly stale.
    */
-  default CompletionStage<InputStream> staleBackup(Duration timeout) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(getClass().getName() + " makes no backups"));
-  }
+  CompletionStage<InputStream> staleBackup(Duration timeout);
 
   /**
    * Takes a backup like {@link #staleBackup(Duration)}, and writes it to a file like {@link
    * #backup(Path, Duration)}.
    */
-  default CompletionStage<Long> staleBackup(Path file, Duration timeout) {
-    return CompletableFuture.failedFuture(
-        new UnsupportedOperationException(getClass().getName() + " makes no backups"));
-  }
+  CompletionStage<Long> staleBackup(Path file, Duration timeout);
 
   /**
    * Registers a listener for events about this member and its group. The listener first gets events
@@ -224,9 +192,7 @@ public interface RaftGroup extends RaftClient {
    * @return an action that cancels the subscription. After the action has run, the listener
    *     receives no more events, except one whose delivery has already begun
    */
-  default Runnable subscribe(Consumer<? super GroupEvent> listener) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no events");
-  }
+  Runnable subscribe(Consumer<? super GroupEvent> listener);
 
   /**
    * Stops this member gracefully. The member transfers its leadership if it has it, refuses new
@@ -250,9 +216,7 @@ public interface RaftGroup extends RaftClient {
    *
    * @return a stage that completes in the same way as the one returned by {@link #status}
    */
-  default CompletionStage<Explanation> why() {
-    return status().thenApply(Explanation::new);
-  }
+  CompletionStage<Explanation> why();
 
   /**
    * Returns this member's flight record: the messages that it recently sent and received, and its
@@ -261,9 +225,7 @@ public interface RaftGroup extends RaftClient {
    *
    * @return lines of text, or an empty string while the member is not running
    */
-  default String record() {
-    return "";
-  }
+  String record();
 
   /**
    * Returns the status of this member.
@@ -283,10 +245,7 @@ public interface RaftGroup extends RaftClient {
    *
    * @return an action that cancels the subscription; events that are in flight may still arrive
    */
-  default Runnable subscribe(ActorRef<? super GroupEvent> subscriber) {
-    Consumer<GroupEvent> listener = subscriber::tell;
-    return subscribe(listener);
-  }
+  Runnable subscribe(ActorRef<? super GroupEvent> subscriber);
 
   /**
    * Returns this member's events as a stream. Each materialization begins with the current state,
@@ -298,8 +257,5 @@ public interface RaftGroup extends RaftClient {
    * member.events().runForeach(event -> log.info("{}", event), system);
    * }</pre>
    */
-  default Source<GroupEvent, NotUsed> events() {
-    return Source.failed(
-        new UnsupportedOperationException(getClass().getName() + " has no stream of events"));
-  }
+  Source<GroupEvent, NotUsed> events();
 }

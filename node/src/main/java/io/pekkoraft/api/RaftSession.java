@@ -2,7 +2,6 @@ package io.pekkoraft.api;
 
 import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
@@ -39,9 +38,7 @@ public interface RaftSession extends AutoCloseable {
    * Returns the {@linkplain RaftClient#epoch epoch} that {@link #id} belongs to, or 0 while it is
    * unknown.
    */
-  default long epoch() {
-    return 0;
-  }
+  long epoch();
 
   /**
    * Proposes a command, and retries it within {@code timeout} while there is no leader or its
@@ -83,8 +80,5 @@ public interface RaftSession extends AutoCloseable {
    *     with false if no confirmation arrives within one time to live after the last command; the
    *     session then expires by itself
    */
-  default CompletionStage<Boolean> closeAsync() {
-    close();
-    return CompletableFuture.completedFuture(false);
-  }
+  CompletionStage<Boolean> closeAsync();
 }

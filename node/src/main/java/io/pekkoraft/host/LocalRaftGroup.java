@@ -6,6 +6,7 @@ import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TransferOutcome;
@@ -13,6 +14,7 @@ import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.GroupClient;
+import io.pekkoraft.client.Readiness;
 import io.pekkoraft.client.RequestChannel;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.client.ResultType;
@@ -139,6 +141,11 @@ final class LocalRaftGroup extends GroupClient implements HostedMember {
   }
 
   @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    return Readiness.await(scheduler(), timeout, () -> status().thenApply(RaftHealth::of));
+  }
+
+  @Override
   public boolean isSuccessor() {
     return listeners.leaderTerm() >= GroupIdentity.TERMS;
   }
@@ -158,8 +165,7 @@ final class LocalRaftGroup extends GroupClient implements HostedMember {
   public CompletionStage<Outcome> giveUpEffect(String id, Duration timeout) {
     SessionRequest removal = effects.removal(Objects.requireNonNull(id, "id")).orElse(null);
     return removal == null
-        ? CompletableFuture.completedFuture(
-            new Outcome.Rejected("no effect with this id waits at this member"))
+        ? CompletableFuture.completedFuture(Refusals.NO_SUCH_EFFECT)
         : submitOnce(removal, timeout);
   }
 

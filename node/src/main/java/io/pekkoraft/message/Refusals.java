@@ -38,6 +38,9 @@ public final class Refusals {
   public static final Outcome.Overloaded KEYS_ARE_FULL =
       new Outcome.Overloaded(Duration.ofMillis(100), Cause.KEYS_FULL);
 
+  public static final Outcome NO_SUCH_EFFECT =
+      new Outcome.Rejected("no effect with this id waits at this member");
+
   public static final Outcome SESSION_CLOSED = sessionEnded("this session was closed");
 
   private Refusals() {}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,12 +63,18 @@ final class FailingCodecTest {
 
   private TypedOutcome<String> propose(
       Codec<String> commands, Codec<String> answers, StateMachine machine) {
-    RaftClient client =
-        (command, timeout) -> {
+    InvocationHandler onlyProposes =
+        (self, method, arguments) -> {
+          assertThat(method.getName()).isEqualTo("propose");
+          byte[] command = (byte[]) arguments[0];
           log.add(command);
           return CompletableFuture.completedFuture(
               new Outcome.Committed(1, machine.apply(CONTEXT, command)));
         };
+    RaftClient client =
+        (RaftClient)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {RaftClient.class}, onlyProposes);
     return TypedRaftClient.of(client, new Codecs<>(commands, TEXT, answers))
         .propose("command", Duration.ofSeconds(1))
         .toCompletableFuture()

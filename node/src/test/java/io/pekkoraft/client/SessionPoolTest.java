@@ -35,6 +35,11 @@ class SessionPoolTest {
     }
 
     @Override
+    public long epoch() {
+      return 1;
+    }
+
+    @Override
     public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
       calls.add("propose in " + id);
       return CompletableFuture.completedFuture(answers.remove());
@@ -43,6 +48,11 @@ class SessionPoolTest {
     @Override
     public void close() {
       calls.add("close " + id);
+    }
+
+    @Override
+    public CompletionStage<Boolean> closeAsync() {
+      throw new AssertionError("the pool does not wait for a session's end");
     }
   }
 

@@ -181,7 +181,8 @@ public final class Cluster extends ClusterMembers {
    * Returns a member as a {@link RaftGroup}, for testing application code that needs a {@code
    * RaftGroup}. Any thread may call its methods. The requests are processed and answered while this
    * cluster's thread lets time pass or is inside {@link #serving}. The returned object stays valid
-   * when the member crashes: while the member is down, requests end at their timeouts.
+   * when the member crashes: while the member is down, requests end at their timeouts. It takes no
+   * backups, and has no flight record.
    */
   public RaftGroup group(String name) {
     return new SimulatedGroup(simulation, member(name), requests);

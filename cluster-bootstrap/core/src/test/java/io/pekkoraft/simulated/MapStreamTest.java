@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TypedOutcome;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.RestartSettings;
 import org.apache.pekko.stream.javadsl.RestartSource;
@@ -189,6 +191,37 @@ class MapStreamTest {
               byte[] query, ReadConsistency consistency, Duration timeout) {
             reads[0]++;
             return member("a").read(query, consistency, timeout);
+          }
+
+          @Override
+          public long epoch() {
+            return 0;
+          }
+
+          @Override
+          public boolean isSuccessor() {
+            return false;
+          }
+
+          @Override
+          public RaftClient inEpoch(long epoch) {
+            return this;
+          }
+
+          @Override
+          public RaftSession session(Duration timeToLive) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public CompletionStage<Outcome> proposeOnce(
+              String key, Duration remembered, byte[] command, Duration timeout) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public CompletionStage<Done> whenReady(Duration timeout) {
+            throw new UnsupportedOperationException();
           }
         };
     put("k", "first");

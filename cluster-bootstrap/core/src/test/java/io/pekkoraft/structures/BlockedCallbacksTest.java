@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -77,7 +78,44 @@ class BlockedCallbacksTest {
         public void close() {
           closed.complete(true);
         }
+
+        @Override
+        public CompletionStage<Boolean> closeAsync() {
+          close();
+          return closed;
+        }
+
+        @Override
+        public long epoch() {
+          return 0;
+        }
       };
+    }
+
+    @Override
+    public long epoch() {
+      return 0;
+    }
+
+    @Override
+    public boolean isSuccessor() {
+      return false;
+    }
+
+    @Override
+    public RaftClient inEpoch(long epoch) {
+      return this;
+    }
+
+    @Override
+    public CompletionStage<Outcome> proposeOnce(
+        String key, Duration remembered, byte[] command, Duration timeout) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Done> whenReady(Duration timeout) {
+      throw new UnsupportedOperationException();
     }
   }
 

@@ -44,7 +44,17 @@ class SessionLeaseTest {
     }
 
     @Override
+    public long epoch() {
+      return 0;
+    }
+
+    @Override
     public void close() {}
+
+    @Override
+    public CompletionStage<Boolean> closeAsync() {
+      return CompletableFuture.completedFuture(false);
+    }
   }
 
   private final AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 1);

@@ -94,7 +94,7 @@ record SimulatedChannel(Simulator simulation, SimulatedMember node, Requests req
   /** Returns a constant epoch, because a simulated group is never recovered or restored. */
   @Override
   public long epoch() {
-    return 0;
+    return simulation.group().incarnation();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.client;
 
+import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
@@ -11,26 +12,40 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.client.GroupClient;
 import io.pekkoraft.client.Readiness;
 import io.pekkoraft.client.RequestChannel;
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.host.EventStreams;
 import io.pekkoraft.host.Listeners;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.EffectWatch;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.SimulatedProcess;
 import io.pekkoraft.testkit.engine.SimulationListener;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.workload.CommandNumbers;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +58,7 @@ public final class SimulatedGroup extends GroupClient implements RaftGroup, Simu
   private final Requests requests;
   private final SimulatedChannel channel;
   private volatile @Nullable Leadership leadership;
+  private volatile @Nullable EffectWatch effects;
   private @Nullable CompletableFuture<Done> stopped;
 
   /**
@@ -60,12 +76,13 @@ public final class SimulatedGroup extends GroupClient implements RaftGroup, Simu
     simulation.listen(this);
   }
 
-  /** After every event, makes the member's {@link Leadership} visible to other threads. */
+  /** After every event, makes the member's leadership and effects visible to other threads. */
   @Override
   public void settled(SimulatedMember changed) {
     if (changed == node) {
       SimulatedProcess process = node.process();
       leadership = process == null ? null : process.leadership();
+      effects = process == null ? null : process.effects();
       Listeners told = listeners;
       if (told != null && node.isRunning()) {
         told.membersChanged(node.state().configuration());
@@ -111,6 +128,25 @@ public final class SimulatedGroup extends GroupClient implements RaftGroup, Simu
     };
   }
 
+  /** Unlike in production, the subscription outlives the actor, and a crash of the member. */
+  @Override
+  public Runnable subscribe(ActorRef<? super GroupEvent> subscriber) {
+    Consumer<GroupEvent> listener = subscriber::tell;
+    return subscribe(listener);
+  }
+
+  /** The stream outlives a crash of the member, and completes after {@link #stop}. */
+  @Override
+  public Source<GroupEvent, NotUsed> events() {
+    return Source.lazyCompletionStageSource(
+            () -> {
+              CompletableFuture<Source<GroupEvent, NotUsed>> events = new CompletableFuture<>();
+              requests.enter(events, () -> events.complete(EventStreams.source(listeners())));
+              return events;
+            })
+        .mapMaterializedValue(any -> NotUsed.getInstance());
+  }
+
   private Listeners listeners() {
     Listeners present = listeners;
     if (present == null) {
@@ -134,10 +170,15 @@ public final class SimulatedGroup extends GroupClient implements RaftGroup, Simu
     return channel;
   }
 
-  /** Returns this handle, because a simulated group never leaves its epoch. */
+  /** Returns this handle for its own epoch, which a simulated group never leaves. */
   @Override
   public RaftClient inEpoch(long epoch) {
-    return this;
+    return epoch == 0 || epoch == epoch() ? this : super.inEpoch(epoch);
+  }
+
+  @Override
+  public boolean isSuccessor() {
+    return false;
   }
 
   @Override
@@ -180,6 +221,81 @@ public final class SimulatedGroup extends GroupClient implements RaftGroup, Simu
                 .skip(node, new SkippedEntry(index, chainHash), timeout)
                 .then(answer::complete));
     return answer;
+  }
+
+  @Override
+  public WaitingEffects waitingEffects() {
+    EffectWatch watch = effects;
+    return watch == null ? new WaitingEffects(0, List.of()) : watch.waiting();
+  }
+
+  @Override
+  public CompletionStage<Outcome> giveUpEffect(String id, Duration timeout) {
+    EffectWatch watch = effects;
+    SessionRequest removal = watch == null ? null : watch.removal(id).orElse(null);
+    if (!(removal instanceof SessionRequest.EffectDone done)) {
+      return CompletableFuture.completedFuture(Refusals.NO_SUCH_EFFECT);
+    }
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    requests.enter(
+        answer,
+        () -> {
+          simulation.invariants().effectGivenUp(done);
+          var unused = submitOnce(done, timeout).thenAccept(answer::complete);
+        });
+    return answer;
+  }
+
+  @Override
+  public CompletionStage<Long> snapshot(Duration timeout) {
+    CompletableFuture<Long> answer = new CompletableFuture<>();
+    Consumer<String> refused =
+        why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
+    Consumer<SnapshotDescriptor> taken = snapshot -> answer.complete(snapshot.index());
+    requests.enter(
+        answer,
+        () -> {
+          if (node.isRunning()) {
+            node.running()
+                .tell(
+                    new NodeCommand.TakeSnapshot(
+                        false, null, 0, 0, false, 0, index -> {}, taken, refused));
+          }
+          scheduler()
+              .schedule(RequestQueue.bounded(timeout), () -> refused.accept("the time is over"));
+        });
+    return answer;
+  }
+
+  @Override
+  public CompletionStage<InputStream> backup(Duration timeout) {
+    return noBackup();
+  }
+
+  @Override
+  public CompletionStage<Long> backup(Path file, Duration timeout) {
+    return noBackup();
+  }
+
+  @Override
+  public CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
+    return noBackup();
+  }
+
+  @Override
+  public CompletionStage<InputStream> staleBackup(Duration timeout) {
+    return noBackup();
+  }
+
+  @Override
+  public CompletionStage<Long> staleBackup(Path file, Duration timeout) {
+    return noBackup();
+  }
+
+  private static <T> CompletionStage<T> noBackup() {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException(
+            "this simulator has no files; test backups with ApplicationTestKit"));
   }
 
   @Override
@@ -228,6 +344,7 @@ public final class SimulatedGroup extends GroupClient implements RaftGroup, Simu
                           0,
                           () -> {
                             node.crash();
+                            listeners().close();
                             done.complete(Done.getInstance());
                           })));
     }
@@ -251,6 +368,17 @@ public final class SimulatedGroup extends GroupClient implements RaftGroup, Simu
           }
         });
     return answer;
+  }
+
+  @Override
+  public CompletionStage<Explanation> why() {
+    return status().thenApply(Explanation::new);
+  }
+
+  /** Returns an empty record, because the simulator has its own trace of all members. */
+  @Override
+  public String record() {
+    return "";
   }
 
   /** Keeps waiting while the member is down. */

@@ -16,6 +16,12 @@ import java.util.function.Consumer;
  * checks each outcome against the command's actual effect.
  */
 final class VirtualSession implements RaftSession {
+  /**
+   * How long {@link #closeAsync} waits for the confirmation. {@link Requests} fails the test if a
+   * request stays unanswered for a minute, as it would while the member is down.
+   */
+  private static final Duration LONGEST_CLOSE = Duration.ofSeconds(10);
+
   private final Simulator simulation;
   private final SimulatedMember node;
   private final Requests requests;
@@ -32,6 +38,11 @@ final class VirtualSession implements RaftSession {
   @Override
   public long id() {
     return session.id();
+  }
+
+  @Override
+  public long epoch() {
+    return session.epoch();
   }
 
   @Override
@@ -76,5 +87,17 @@ final class VirtualSession implements RaftSession {
           session.close();
           done.complete(true);
         });
+  }
+
+  @Override
+  public CompletionStage<Boolean> closeAsync() {
+    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+    requests.enter(
+        confirmed,
+        () -> {
+          var unused = session.closeAsync().thenAccept(confirmed::complete);
+          simulation.schedule(LONGEST_CLOSE.toNanos(), () -> confirmed.complete(false));
+        });
+    return confirmed;
   }
 }

@@ -7,6 +7,7 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
@@ -77,6 +78,9 @@ public interface Checks {
 
   /** The state machine is told to restore a snapshot. */
   void handed(SimulatedMember node, SnapshotDescriptor snapshot);
+
+  /** The test gives an effect up, so the log may mark it as done although it has not succeeded. */
+  void effectGivenUp(SessionRequest.EffectDone removal);
 
   /** The member is about to roll back, in order to pass the limit on timers or effects. */
   void foundTableFull(SimulatedMember node);

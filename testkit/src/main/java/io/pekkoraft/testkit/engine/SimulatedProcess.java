@@ -6,6 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.CheckedState.Finding;
+import io.pekkoraft.machine.EffectWatch;
 import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
 import io.pekkoraft.message.Bytes;
@@ -100,12 +101,21 @@ public final class SimulatedProcess implements NodePorts {
     return machine.state();
   }
 
+  public EffectWatch effects() {
+    return machine.effects();
+  }
+
   /** Queues a request. The member takes all queued requests as one batch, as in production. */
   public void propose(ClientRequest request) {
     proposed.add(request);
     if (proposed.size() == 1) {
       later(0, new NodeCommand.Proposals(this::draw));
     }
+  }
+
+  /** Puts a command into the member's mailbox. */
+  public void tell(NodeCommand command) {
+    later(0, command);
   }
 
   private List<ClientRequest> draw() {

@@ -64,6 +64,7 @@ final class SimulatedStateMachine {
   private boolean busy;
 
   private final Files files = new Files();
+  private final EffectWatch effects;
   private final Applier applier;
 
   SimulatedStateMachine(Simulator simulation, SimulatedMember node, SimulatedProcess process) {
@@ -73,15 +74,11 @@ final class SimulatedStateMachine {
     this.invariants = simulation.invariants();
     this.state = simulation.workload().newState(node.id());
     this.checks = invariants.stateMachineOf(node, state);
+    this.effects = new EffectWatch(simulation::nowNanos);
     this.applier =
         node.member().witness()
             ? witness()
-            : new Applier(
-                new Machine(),
-                files,
-                simulation.group(),
-                new EffectWatch(simulation::nowNanos),
-                openResults());
+            : new Applier(new Machine(), files, simulation.group(), effects, openResults());
   }
 
   /** Every fourth start loses the file, unless the test is about an application's own code. */
@@ -123,6 +120,10 @@ final class SimulatedStateMachine {
 
   long storedBytes() {
     return applier.storedBytes();
+  }
+
+  EffectWatch effects() {
+    return effects;
   }
 
   boolean hasEffects() {

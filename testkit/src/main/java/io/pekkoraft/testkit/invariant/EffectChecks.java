@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * Checks the side effects that state machines request (invariant I38). An effect may begin only
  * after its entry was applied. The log may mark an effect as done only after the effect has
- * succeeded.
+ * succeeded, or the test has given it up.
  */
 public final class EffectChecks {
   private final Invariants invariants;
@@ -31,6 +31,10 @@ public final class EffectChecks {
 
   public void worked(Effect effect) {
     done.add(effect.index() + "-" + effect.number());
+  }
+
+  void givenUp(SessionRequest.EffectDone removal) {
+    done.add(removal.index() + "-" + removal.number());
   }
 
   /** Called when a member has applied a {@code SESSION} entry, which may mark an effect as done. */

@@ -5,6 +5,7 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
@@ -145,6 +146,11 @@ public final class Invariants implements Checks {
 
   public EffectChecks effects() {
     return effects;
+  }
+
+  @Override
+  public void effectGivenUp(SessionRequest.EffectDone removal) {
+    effects.givenUp(removal);
   }
 
   public VersionChecks versions() {

@@ -3,21 +3,26 @@ package io.pekkoraft.server.http;
 import io.pekkoraft.admin.files.AdminToken;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.api.WaitingEffects;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.server.http.limits.HeapShares;
 import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.request.ServedNode;
@@ -40,8 +45,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** A fake single-member group that commits at once, unless a test makes it refuse or hang. */
@@ -294,6 +303,69 @@ final class OneNode implements ServedNode, RaftGroup {
   @Override
   public long epoch() {
     return epoch;
+  }
+
+  @Override
+  public RaftClient inEpoch(long wanted) {
+    if (wanted != 0 && wanted != epoch) {
+      throw new UnsupportedOperationException("this fake serves only its present epoch");
+    }
+    return this;
+  }
+
+  @Override
+  public WaitingEffects waitingEffects() {
+    return new WaitingEffects(0, List.of());
+  }
+
+  @Override
+  public CompletionStage<Outcome> giveUpEffect(String effect, Duration timeout) {
+    return CompletableFuture.completedFuture(Refusals.NO_SUCH_EFFECT);
+  }
+
+  @Override
+  public String record() {
+    return "";
+  }
+
+  @Override
+  public RaftSession session(Duration timeToLive) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletionStage<Long> backup(Path file, Duration timeout) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletionStage<Long> incrementalBackup(Path file, Duration timeout) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public CompletionStage<Long> staleBackup(Path file, Duration timeout) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Runnable subscribe(Consumer<? super GroupEvent> listener) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Runnable subscribe(ActorRef<? super GroupEvent> subscriber) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Source<GroupEvent, NotUsed> events() {
+    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.pekkoraft.api.GroupEvent;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.RaftStatus;
@@ -108,6 +109,11 @@ final class ObservedGroup implements RaftGroup {
   }
 
   @Override
+  public RaftClient inEpoch(long epoch) {
+    return epoch == 0 || epoch == epoch() ? this : inner.inEpoch(epoch);
+  }
+
+  @Override
   public RaftSession session(Duration timeToLive) {
     RaftSession session = inner.session(timeToLive);
     return new RaftSession() {
@@ -129,6 +135,11 @@ final class ObservedGroup implements RaftGroup {
       @Override
       public void close() {
         machine.run(session::close);
+      }
+
+      @Override
+      public CompletionStage<Boolean> closeAsync() {
+        return ask(session::closeAsync);
       }
     };
   }
