@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Turns commands and queries into bytes, and outcomes into replies or exceptions. */
@@ -22,7 +24,11 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   private final CommandWriter commands;
   private final SerializedValues values;
   private final PatientClient client;
-  private final VersionWait versions;
+  private final LongSupplier clock;
+
+  /** The highest version of the state machine that the group is known to use. */
+  private final AtomicInteger seenVersion;
+
   private final Duration timeout;
   private final ApplicationErrors.Listener errors;
 
@@ -31,14 +37,16 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
       CommandWriter commands,
       SerializedValues values,
       PatientClient client,
-      VersionWait versions,
+      LongSupplier clock,
+      AtomicInteger seenVersion,
       Duration timeout,
       ApplicationErrors.Listener errors) {
     this.name = name;
     this.commands = commands;
     this.values = values;
     this.client = client;
-    this.versions = versions;
+    this.clock = clock;
+    this.seenVersion = seenVersion;
     this.timeout = timeout;
     this.errors = errors;
   }
@@ -72,11 +80,39 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     } catch (IllegalArgumentException e) {
       return rejected(type, e);
     }
-    return told(
-        command,
-        versions
-            .thenSend(RequestLayout.versionOf(bytes), timeout, left -> send.apply(bytes, left))
-            .thenApply(outcome -> this.<R>replyToCommand(type, outcome)));
+    int needed = RequestLayout.versionOf(bytes);
+    CompletionStage<Outcome> sent =
+        needed <= seenVersion.get()
+            ? send.apply(bytes, timeout)
+            : afterVersion(needed, left -> send.apply(bytes, left));
+    return told(command, sent.thenApply(outcome -> this.<R>replyToCommand(type, outcome)));
+  }
+
+  /**
+   * Holds a command back until the group uses the state machine version that the command needs.
+   * During an upgrade, the group would otherwise refuse the command, and remember that refusal
+   * under the command's idempotency key.
+   *
+   * @param send sends the command; its argument is the remaining timeout
+   */
+  private CompletionStage<Outcome> afterVersion(
+      int needed, Function<Duration, CompletionStage<Outcome>> send) {
+    long startNanos = clock.getAsLong();
+    return client
+        .readUntil(
+            RequestLayout.versionCheck(needed), answer -> !ReplyLayout.isRefused(answer), timeout)
+        .thenCompose(outcome -> {
+          if (outcome instanceof ReadOutcome.Refused refused) {
+            return CompletableFuture.completedFuture(refused.why());
+          }
+          byte[] answer = ((ReadOutcome.Answered) outcome).answer();
+          if (ReplyLayout.isRefused(answer)) {
+            return CompletableFuture.completedFuture(
+                new Outcome.Rejected(ReplyLayout.text(answer)));
+          }
+          seenVersion.accumulateAndGet(needed, Math::max);
+          return send.apply(timeout.minusNanos(clock.getAsLong() - startNanos));
+        });
   }
 
   private <R> CompletionStage<R> told(Object request, CompletionStage<R> reply) {
@@ -193,7 +229,8 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     if (other.isNegative() || other.isZero()) {
       throw new IllegalArgumentException("a timeout must be positive, not " + other);
     }
-    return new ReplicatedHandle<>(name, commands, values, client, versions, other, errors);
+    return new ReplicatedHandle<>(
+        name, commands, values, client, clock, seenVersion, other, errors);
   }
 
   @Override

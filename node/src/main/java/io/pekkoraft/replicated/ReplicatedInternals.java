@@ -9,6 +9,7 @@ import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.PatientClient;
 import io.pekkoraft.time.RequestTimeout;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
@@ -45,7 +46,8 @@ public final class ReplicatedInternals {
         new CommandWriter(definition.handlers(), values),
         values,
         patient,
-        new VersionWait(patient, scheduler::monotonicNanos),
+        scheduler::monotonicNanos,
+        new AtomicInteger(1),
         RequestTimeout.of(config),
         errors);
   }
