@@ -53,7 +53,8 @@ final class PemBlocks {
     if (certificates.isEmpty()) {
       throw file.unusable(
           "has no certificate: a line -----BEGIN CERTIFICATE----- is missing. If it is in DER,"
-              + " convert it with: openssl x509 -inform der -in OLD -out NEW");
+              + " convert it with: openssl x509 -inform der -in OLD -out NEW. For a bundle in"
+              + " PKCS #7, use openssl pkcs7 -print_certs");
     }
     return certificates;
   }
