@@ -25,7 +25,6 @@ final class Outcomes {
           "rejected",
           "too-large",
           "member-failed",
-          "storage-failed", // the former name of member-failed
           "timed-out");
 
   static final List<String> OF_TRANSFERS =
@@ -52,7 +51,6 @@ final class Outcomes {
               || (outcome instanceof Outcome
                   && !(outcome instanceof Outcome.Committed)
                   && !(outcome instanceof Outcome.Indeterminate));
-      case "storage-failed" -> outcome instanceof Outcome.MemberFailed;
       default -> outcome != null && word(outcome).equals(word);
     };
   }
