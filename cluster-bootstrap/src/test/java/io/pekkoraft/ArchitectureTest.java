@@ -208,6 +208,7 @@ final class ArchitectureTest {
           "testkit.MembersOperation",
           "testkit.Operation",
           "testkit.OperatorRequest",
+          "testkit.Picture",
           "testkit.TransferOperation",
           "testkit.fullstack.Disk",
           "testkit.fullstack.Flight",

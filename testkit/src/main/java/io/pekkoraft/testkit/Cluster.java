@@ -18,6 +18,7 @@ import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.testkit.client.ReplicatedClients;
 import io.pekkoraft.testkit.client.Requests;
 import io.pekkoraft.testkit.client.SimulatedGroup;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.fault.SwarmSetup;

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.annotation.StableApi;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Thrown when something happened that must never happen, whatever the network, the disks and the
@@ -25,7 +26,8 @@ public final class InvariantViolation extends AssertionError {
   }
 
   /** Returns a copy with one more line in its report. */
-  InvariantViolation with(String line) {
+  @InternalApi
+  public InvariantViolation with(String line) {
     String report = String.valueOf(getMessage()).stripTrailing() + "\n  " + line + "\n";
     InvariantViolation longer = new InvariantViolation(invariant, report);
     if (getCause() != null) {

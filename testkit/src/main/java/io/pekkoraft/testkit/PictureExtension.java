@@ -1,7 +1,8 @@
 package io.pekkoraft.testkit;
 
 import io.pekkoraft.annotation.StableApi;
-import io.pekkoraft.testkit.Pictures.Wanted;
+import io.pekkoraft.testkit.engine.Pictures;
+import io.pekkoraft.testkit.engine.Pictures.Wanted;
 import io.pekkoraft.testkit.search.KitOptions;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterEachCallback;

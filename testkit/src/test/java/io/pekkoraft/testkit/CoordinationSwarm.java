@@ -2,6 +2,7 @@ package io.pekkoraft.testkit;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.engine.SimulatedLinks;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;

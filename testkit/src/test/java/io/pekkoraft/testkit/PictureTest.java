@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.picture.MessageDescriptions;
 import io.pekkoraft.testkit.picture.Recording;
 import java.io.IOException;

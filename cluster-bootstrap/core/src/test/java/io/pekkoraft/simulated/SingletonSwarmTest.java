@@ -2,7 +2,7 @@ package io.pekkoraft.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.fullstack.Disk;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;

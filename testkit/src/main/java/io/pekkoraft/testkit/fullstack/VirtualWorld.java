@@ -3,7 +3,7 @@ package io.pekkoraft.testkit.fullstack;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.Picture;
-import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.fullstack.process.Injection;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.process.UserRequests;

@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.junit;
 
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.Picture;
-import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.search.BuildTool;
 import io.pekkoraft.testkit.search.KitOptions;
 import io.pekkoraft.testkit.search.RunResult;

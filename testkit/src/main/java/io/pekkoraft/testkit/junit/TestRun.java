@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit.junit;
 
 import io.pekkoraft.testkit.Picture;
-import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.search.Choices;
 import io.pekkoraft.testkit.search.RunResult;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit.scenario;
 
-import io.pekkoraft.testkit.Pictures;
 import io.pekkoraft.testkit.RaftTestKit;
+import io.pekkoraft.testkit.engine.Pictures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

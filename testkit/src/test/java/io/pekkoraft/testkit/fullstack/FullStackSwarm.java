@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.role.NodeSettings;
-import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.fullstack.check.ClientHistory;
 import io.pekkoraft.testkit.keyvalue.KeyValueClients;
 import io.pekkoraft.testkit.keyvalue.KeyValueMachine;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.Picture;
-import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.engine.Pictures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.testkit.InvariantViolation;
-import io.pekkoraft.testkit.Pictures;
 import io.pekkoraft.testkit.RunByJUnit;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.io.IOException;

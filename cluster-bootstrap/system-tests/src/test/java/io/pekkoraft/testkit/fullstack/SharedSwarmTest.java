@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.fullstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.testkit.Pictures;
+import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.util.Map;
 import java.util.TreeMap;

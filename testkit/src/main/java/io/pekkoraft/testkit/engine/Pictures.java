@@ -1,12 +1,12 @@
-package io.pekkoraft.testkit;
+package io.pekkoraft.testkit.engine;
 
-import io.pekkoraft.testkit.engine.Simulator;
+import io.pekkoraft.testkit.InvariantViolation;
+import io.pekkoraft.testkit.Picture;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * {@code -Draft.picture=failed}, the default, each failed run gets one. With {@code all} every run
  * gets one, and with {@code none} no run does.
  */
-@InternalApi
 public final class Pictures {
   private static final Path DIRECTORY = Path.of("target", "pictures");
 
@@ -125,7 +124,7 @@ public final class Pictures {
   }
 
   /** Writes the picture of a failed run, and attaches its path to the failure. */
-  static void writeFailed(String name, @Nullable Picture picture, Throwable failure) {
+  public static void writeFailed(String name, @Nullable Picture picture, Throwable failure) {
     if (picture != null) {
       picture.failed(failure.toString());
       Path file = write(name, picture);
@@ -134,7 +133,7 @@ public final class Pictures {
     }
   }
 
-  static @Nullable Path write(String name, @Nullable Picture picture) {
+  public static @Nullable Path write(String name, @Nullable Picture picture) {
     if (picture == null) {
       return null;
     }
@@ -150,7 +149,7 @@ public final class Pictures {
   }
 
   /** Returns whether this thread is recording the clusters that it creates. */
-  static boolean isScenario() {
+  public static boolean isScenario() {
     return RECORDS.get();
   }
 
