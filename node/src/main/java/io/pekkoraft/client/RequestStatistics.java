@@ -1,6 +1,7 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.CommandRequest;
 import java.util.function.Consumer;
@@ -29,10 +30,16 @@ final class RequestStatistics {
     }
   }
 
+  /** A watch waits for the next entry. It is no failure if none comes. */
+  private static boolean isQuietWait(ClientRequest request, Outcome outcome) {
+    return outcome instanceof Outcome.TimedOut
+        && request.consistency() instanceof ReadConsistency.NotBefore;
+  }
+
   @SuppressWarnings("ReferenceEquality") // identity is meant
   void ended(ClientRequest request, Outcome outcome) {
     boolean succeeded = outcome instanceof Outcome.Committed;
-    if (!succeeded) {
+    if (!succeeded && !isQuietWait(request, outcome)) {
       failures.accept(outcome);
     }
     if (sample == request) {

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Serializes a {@link Header}. The layout starts with the header's length in bytes (varint). Five
  * 8-byte numbers follow: the group's {@linkplain GroupIdentity#incarnation incarnation}, the
  * sender's incarnation and boot id, and the receiver's incarnation and boot id. Then come four
- * names (cluster, group, sender, receiver) and the sender's feature bits (varint). Any further
- * bytes within the header's length are fields of a later release, and are skipped.
+ * names (cluster, group, sender, receiver) and the sender's feature bits (varint). The sender's
+ * time of day (8) may follow. Any further bytes within the header's length are fields of a later
+ * release, and are skipped.
  *
  * <p>The header between two members rarely changes, so recent headers are cached with their bytes.
  * Not thread-safe.
@@ -77,8 +78,10 @@ final class HeaderLayout {
   private static void writeFields(Output output, Header header) {
     GroupIdentity group = header.group();
     long features = (header.features() & ~Header.OLDER_RELEASE) ^ RETIRED;
+    boolean hasTime = header.timeOfDayMicros() != Header.NO_TIME;
     output.writeVarInt(
         NUMBERS_AND_LENGTHS
+            + (hasTime ? Long.BYTES : 0)
             + group.cluster().length()
             + group.group().length()
             + header.from().value().length()
@@ -95,6 +98,9 @@ final class HeaderLayout {
     Fields.writeName(output, header.from().value());
     Fields.writeName(output, header.to().value());
     Fields.writeCounter(output, FEATURES, features);
+    if (hasTime) {
+      output.writeLong(header.timeOfDayMicros());
+    }
   }
 
   Header read(Input input) {
@@ -116,7 +122,7 @@ final class HeaderLayout {
       input.setPosition(to);
       return cached.header;
     }
-    Header header = readFields(input);
+    Header header = readFields(input, to);
     if (input.position() > to) {
       throw new MalformedBytesException(
           "the fields of a header exceed its declared length of " + length + " bytes");
@@ -126,7 +132,7 @@ final class HeaderLayout {
     return header;
   }
 
-  private static Header readFields(Input input) {
+  private static Header readFields(Input input, int end) {
     long groupIncarnation = input.readLong();
     long fromIncarnation = input.readLong();
     long fromBootId = input.readLong();
@@ -147,6 +153,7 @@ final class HeaderLayout {
         to,
         toIncarnation,
         toBootId,
-        features);
+        features,
+        end - input.position() >= Long.BYTES ? input.readLong() : Header.NO_TIME);
   }
 }

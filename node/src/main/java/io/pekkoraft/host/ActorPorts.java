@@ -195,6 +195,11 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
+  public long timeOfDayMicros() {
+    return time.timeOfDayMicros();
+  }
+
+  @Override
   public long monotonicNanos() {
     return time.monotonicNanos();
   }
@@ -207,6 +212,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public int version() {
     return stateMachine.version();
+  }
+
+  @Override
+  public int agendaVersion() {
+    return stateMachine.agendaVersion();
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.pekkoraft.machine.LeavesArraysAlone;
 import io.pekkoraft.machine.MachineAdapter;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.SystemMachine;
+import io.pekkoraft.machine.UsesAgenda;
 import io.pekkoraft.machine.VaryingResults;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,6 +42,11 @@ record ApplicationMachine(
     return stateMachine instanceof TypedStateMachine<?, ?, ?> typed
         ? typed.takeResultDigest(result)
         : MachineAdapter.super.digestOf(result);
+  }
+
+  @Override
+  public int agendaVersion() {
+    return stateMachine instanceof UsesAgenda user ? user.agendaVersion() : UsesAgenda.NEVER;
   }
 
   @Override

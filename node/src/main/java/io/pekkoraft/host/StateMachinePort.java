@@ -118,6 +118,10 @@ final class StateMachinePort {
     return applier.unreadableCommands();
   }
 
+  int agendaVersion() {
+    return applier.agendaVersion();
+  }
+
   KeyRoom keyRoom() {
     return applier.keyRoom();
   }

@@ -165,6 +165,11 @@ public final class Applier {
     return machine.version();
   }
 
+  /** See {@link UsesAgenda#agendaVersion}. */
+  public int agendaVersion() {
+    return machine.agendaVersion();
+  }
+
   /** Returns the replicated state that the protocol keeps beside the state machine's state. */
   public ProtocolState own() {
     return own;

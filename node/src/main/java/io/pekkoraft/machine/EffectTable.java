@@ -59,6 +59,10 @@ final class EffectTable {
     return waiting.isEmpty();
   }
 
+  int size() {
+    return waiting.size();
+  }
+
   /**
    * Returns the index of the entry that requested the newest effect, or 0 if no effect is pending.
    */

@@ -25,6 +25,11 @@ public interface MachineAdapter {
   /** Returns the newest version that the state machine supports. The value never changes. */
   int version();
 
+  /** See {@link UsesAgenda#agendaVersion}. */
+  default int agendaVersion() {
+    return UsesAgenda.NEVER;
+  }
+
   /** Returns a hash of the state, or 0 if the state machine provides none. */
   default long stateHash() {
     return 0;

@@ -1,6 +1,5 @@
 package io.pekkoraft.machine;
 
-import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
@@ -13,12 +12,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state that the protocol keeps beside the state machine's own: sessions, timers,
- * effects and the log time. The log time is a clock that advances only by the timestamps in the
- * entries, so the same entries lead to the same state on every member.
+ * effects, the {@link Agenda} and the log time. The log time is a clock that advances only by the
+ * timestamps in the entries, so the same entries lead to the same state on every member.
  */
 public final class ProtocolState {
   private static final int VERSION_WITHOUT_TIMERS = 1;
@@ -28,7 +30,8 @@ public final class ProtocolState {
   private static final int VERSION_WITHOUT_KEY_LIMIT = 5;
   private static final int VERSION_WITHOUT_STOP = 6;
   private static final int VERSION_WITHOUT_LIFTING = 7;
-  private static final int VERSION = 8;
+  private static final int VERSION_WITHOUT_AGENDA = 8;
+  private static final int VERSION = 9;
 
   /** The initial version of a state machine. */
   private static final int INITIAL_MACHINE_VERSION = 1;
@@ -39,6 +42,7 @@ public final class ProtocolState {
   private final TimerTable timers;
   private final EffectTable effects;
   private final TableLimits limits = new TableLimits();
+  private Agenda agenda = new Agenda();
   private long logTimeNanos;
   private int machineVersion;
   private NamedEpoch named;
@@ -83,14 +87,14 @@ public final class ProtocolState {
    * also due whenever a tenth of the timer's remaining time has passed.
    */
   public long dueNanos() {
-    long timer = timers.dueNanos();
+    long timer = Math.min(timers.dueNanos(), agenda.durationDueNanos());
     long betweenNanos = Math.max(MIN_TICK_INTERVAL_NANOS, (timer - logTimeNanos) / 10);
     return Math.min(
         nextEndNanos(), timer == SessionTable.NEVER ? timer : logTimeNanos + betweenNanos);
   }
 
   private long nextEndNanos() {
-    return Math.min(sessions.dueNanos(), timers.dueNanos());
+    return Math.min(sessions.dueNanos(), Math.min(timers.dueNanos(), agenda.dueNanos()));
   }
 
   /** Returns the active version of the state machine. */
@@ -140,6 +144,7 @@ public final class ProtocolState {
         && sessions.isEmpty()
         && timers.isEmpty()
         && effects.isEmpty()
+        && agenda.isNew()
         && machineVersion == INITIAL_MACHINE_VERSION
         && !named.exists()
         && unreadable != UnreadableCommands.STOP
@@ -168,9 +173,14 @@ public final class ProtocolState {
     SessionEntry asked = SessionEntry.ofPayload(entry.payload());
     boolean hasTimestamp = asked.logTimeNanos() != SessionEntry.UNKNOWN;
     Call call = new Call(isSkipped ? null : machine, entry, hasTimestamp);
+    if (asked.request() instanceof SessionRequest.TimeOfDay(long lowest, long highest)) {
+      agenda.time().bound(lowest, highest); // first, because the timers below read the time
+    }
     if (hasTimestamp) {
+      long beforeNanos = logTimeNanos;
       logTimeNanos = Math.max(logTimeNanos, asked.logTimeNanos());
       timers.begin(logTimeNanos);
+      agenda.advance(beforeNanos, logTimeNanos);
       expireDue(call);
     }
     Outcome outcome = apply(asked.request(), call, machine.varyingResults());
@@ -202,6 +212,9 @@ public final class ProtocolState {
       unreadable = UnreadableCommands.STOP;
       return new Outcome.Committed(call.index(), new byte[0]);
     }
+    if (request instanceof SessionRequest.TimeOfDay) {
+      return new Outcome.Committed(call.index(), new byte[0]);
+    }
     return sessions.apply(call.index(), request, logTimeNanos, named.exists(), varying, call);
   }
 
@@ -218,19 +231,24 @@ public final class ProtocolState {
    */
   private void expireDue(Call call) {
     while (nextEndNanos() <= logTimeNanos) {
-      if (sessions.dueNanos() <= timers.dueNanos()) {
+      if (sessions.dueNanos() == nextEndNanos()) {
         sessions.endFirst(call);
-      } else {
+      } else if (timers.dueNanos() == nextEndNanos()) {
         call.timer(timers.takeFirst());
+      } else {
+        Agenda.Due due = agenda.takeFirst();
+        call.due = due;
+        call.timer(due.name());
       }
     }
   }
 
   /** The context for all calls to the state machine during one entry. */
-  private final class Call implements CommandContext, SessionTable.Calls {
+  private final class Call implements AgendaContext, SessionTable.Calls {
     private final @Nullable MachineAdapter machine;
     private final LogEntry entry;
     private final boolean hasTimestamp;
+    private Agenda.@Nullable Due due;
     private long session;
     private boolean isOver;
 
@@ -332,6 +350,43 @@ public final class ProtocolState {
       effects.add(entry.index(), content.clone(), named.origin(entry.term()), limits);
     }
 
+    @Override
+    public Instant now() {
+      return agenda.now(logTimeNanos);
+    }
+
+    @Override
+    public long nextToken() {
+      return agenda.nextToken(logTimeNanos);
+    }
+
+    @Override
+    public byte[] dueCommand() {
+      return Objects.requireNonNull(due).command();
+    }
+
+    @Override
+    public void postpone() {
+      agenda.postpone(Objects.requireNonNull(due), logTimeNanos);
+    }
+
+    @Override
+    public String lackOfRoom(String commandClass) {
+      return agenda.lackOfRoom(commandClass, effects);
+    }
+
+    @Override
+    public void change(String commandClass, List<AgendaChange> changes) {
+      long origin = named.origin(entry.term());
+      agenda.change(
+          commandClass,
+          changes,
+          logTimeNanos,
+          hasTimestamp,
+          effects,
+          effect -> effects.add(entry.index(), effect, origin, agenda.noLimits()));
+    }
+
     private void checkIsValid() {
       if (isOver) {
         throw new IllegalStateException(
@@ -391,16 +446,23 @@ public final class ProtocolState {
     if (version >= VERSION_WITHOUT_STOP) {
       out.writeLong(sessions.hasKeyLimit() ? sessions.keyLimitBytes() : 0);
     }
-    if (version >= VERSION) {
+    if (version >= VERSION_WITHOUT_AGENDA) {
       out.writeBoolean(unreadable == UnreadableCommands.STOP);
+    }
+    if (version >= VERSION) {
+      out.writeBoolean(limits.areLifted());
+      agenda.write(out);
     }
     out.flush();
   }
 
   /** Returns the oldest format version that can represent this state. */
   private int formatVersion() {
-    if (limits.areLifted()) {
+    if (!agenda.isNew()) {
       return VERSION;
+    }
+    if (limits.areLifted()) {
+      return VERSION_WITHOUT_AGENDA;
     }
     if (unreadable == UnreadableCommands.STOP) {
       return VERSION_WITHOUT_LIFTING;
@@ -445,11 +507,14 @@ public final class ProtocolState {
     if (keyLimitBytes != 0) {
       state.sessions.limitKeys(keyLimitBytes);
     }
-    if (version >= VERSION ? in.readBoolean() : version == VERSION_WITHOUT_LIFTING) {
+    if (version >= VERSION_WITHOUT_AGENDA ? in.readBoolean() : version == VERSION_WITHOUT_LIFTING) {
       state.unreadable = UnreadableCommands.STOP;
     }
-    if (version >= VERSION) {
+    if (version >= VERSION ? in.readBoolean() : version == VERSION_WITHOUT_AGENDA) {
       state.limits.lift();
+    }
+    if (version >= VERSION) {
+      state.agenda = Agenda.read(in);
     }
     return state;
   }

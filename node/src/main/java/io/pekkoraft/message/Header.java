@@ -22,6 +22,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param features one bit for each {@link Feature} that the sender supports, including features
  *     that the receiver's release does not know. A received header may also have the bit {@link
  *     #OLDER_RELEASE}
+ * @param timeOfDayMicros the sender's wall clock, or {@link #NO_TIME}. Only heartbeats and their
+ *     replies have it, and only if the leader's state machine uses the time of day
  */
 @InternalApi
 public record Header(
@@ -32,7 +34,10 @@ public record Header(
     NodeId to,
     long toIncarnation,
     long toLife,
-    long features) {
+    long features,
+    long timeOfDayMicros) {
+
+  public static final long NO_TIME = 0;
 
   /** Stands for an unknown boot id. No real boot id has this value. */
   public static final long UNKNOWN_LIFE = 0;
@@ -53,6 +58,33 @@ public record Header(
       long toIncarnation,
       long toLife) {
     this(group, from, fromIncarnation, fromLife, to, toIncarnation, toLife, Feature.ALL);
+  }
+
+  /** Creates a header without a time. */
+  public Header(
+      GroupIdentity group,
+      NodeId from,
+      long fromIncarnation,
+      long fromLife,
+      NodeId to,
+      long toIncarnation,
+      long toLife,
+      long features) {
+    this(group, from, fromIncarnation, fromLife, to, toIncarnation, toLife, features, NO_TIME);
+  }
+
+  /** Returns this header with a reading of the sender's wall clock. */
+  public Header at(long micros) {
+    return new Header(
+        group,
+        from,
+        fromIncarnation,
+        fromLife,
+        to,
+        toIncarnation,
+        toLife,
+        features,
+        Math.max(1, micros));
   }
 
   /** Returns whether the sender runs a release beside which this one does not work. */

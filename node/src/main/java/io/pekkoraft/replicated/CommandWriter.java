@@ -10,13 +10,21 @@ record CommandWriter(Handlers<?> handlers, SerializedValues values) {
    * @throws IllegalArgumentException if the command has no handler, or does not come back as it is
    */
   byte[] write(Object command) {
-    int version = handlers.versionNeededBy(command.getClass());
-    if (version == 0) {
+    return write(command, 1);
+  }
+
+  /** Like {@link #write(Object)}, for a command that no earlier version than this may apply. */
+  byte[] write(Object command, int leastVersion) {
+    int since = handlers.versionNeededBy(command.getClass());
+    int version = Math.max(since, leastVersion);
+    if (since == 0) {
       throw new IllegalArgumentException(
           "the command %s has no handler; add one with onCommand"
               .formatted(command.getClass().getName()));
     }
     return RequestLayout.command(
-        version, values.writeCommand(command, copy -> handlers.ofCommand(copy, version) != null));
+        version,
+        values.writeStored(
+            "the command", command, copy -> handlers.ofCommand(copy, version) != null));
   }
 }

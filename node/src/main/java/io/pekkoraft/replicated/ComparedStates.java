@@ -6,6 +6,7 @@ import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import io.pekkoraft.values.ValueDigest;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.setup.Setup;
@@ -16,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  * A setup that the actor systems of one simulation share. It checks that the same command turns the
  * same replicated state into equal states on all members. Not thread-safe.
  *
- * <p>A step is identified by its state and its command, and not by a log index. So the check also
- * holds if several groups run one definition, or if indexes repeat after a restore.
+ * <p>A step is identified by its state, its command and its time, and not by a log index. So the
+ * check also holds if several groups run one definition, or if indexes repeat after a restore.
  */
 @InternalApi
 public final class ComparedStates extends Setup {
   private static final int KEPT = 64;
   private static final int SHOWN_CHARS = 200;
 
-  private record Step(String name, int version, long state, long command) {}
+  private record Step(String name, int version, long state, long command, List<?> time) {}
 
   /** The serialized state after each recent step, from the first member that took the step. */
   private final Map<Step, byte[]> firsts = new LinkedHashMap<>();
@@ -37,14 +38,24 @@ public final class ComparedStates extends Setup {
     return uncompared != null;
   }
 
-  /** Notes the state before a command, and returns the check of the state after it. */
+  /**
+   * Notes the state before a command, and returns the check of the state after it.
+   *
+   * @param command the serialized value
+   */
   Consumer<Object> before(
-      String name, int version, byte[] command, Object state, SerializedValues values) {
+      String name,
+      int version,
+      byte[] command,
+      @Nullable HandlerContext context,
+      Object state,
+      SerializedValues values) {
     byte[] before = write(state, values);
     if (before == null) {
       return after -> {};
     }
-    Step step = new Step(name, version, hash(before), hash(command));
+    List<?> time = context == null ? List.of() : List.of(context.now(), context.token());
+    Step step = new Step(name, version, hash(before), hash(command), time);
     return after -> compare(step, command, after, values);
   }
 
@@ -64,10 +75,7 @@ public final class ComparedStates extends Setup {
           "a handler of '%s' is not deterministic".formatted(step.name()),
           new IllegalStateException(
               "%s has led to different states:\n%s\n%s"
-                  .formatted(
-                      shown(RequestLayout.valueOfCommand(command), values),
-                      shown(first, values),
-                      shown(bytes, values))));
+                  .formatted(shown(command, values), shown(first, values), shown(bytes, values))));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.pekkoraft.replicated;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.machine.UsesAgenda;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -9,8 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handlers of a {@link Replicated} state. Each handler is registered for one class of commands
- * or queries. Begin with {@link Replicated#newHandlers}. Each method returns a new instance.
+ * The handlers of a {@link Replicated} state. Each handler is registered for one class of commands,
+ * queries or effects. Begin with {@link Replicated#newHandlers}. Each method returns a new
+ * instance.
  *
  * <p>A handler also serves the subclasses of its class. If several handlers of one version match,
  * the one that was added first is used.
@@ -20,21 +22,32 @@ import org.jspecify.annotations.Nullable;
 @StableApi
 public final class Handlers<S> {
 
-  /** One handler. The function returns an {@link Update} for a command, and a reply for a query. */
-  record Entry<S, T>(Class<?> type, int version, BiFunction<S, Object, T> function) {}
+  /** The function of a command. Only one that uses the context is given one. */
+  @FunctionalInterface
+  interface OfCommand<S> {
+    Update<S, ?> apply(S state, Object command, @Nullable HandlerContext context);
+  }
 
-  private final List<Entry<S, Update<S, ?>>> commands;
-  private final List<Entry<S, Object>> queries;
+  /** One handler, which is in force from the given version on. */
+  record Entry<F>(Class<?> type, int version, boolean usesContext, F function) {}
+
+  private final List<Entry<OfCommand<S>>> commands;
+  private final List<Entry<BiFunction<S, Object, Object>>> queries;
+  private final List<Entry<EffectHandler<Object>>> effects;
   private final int version;
 
   Handlers() {
-    this(List.of(), List.of(), 1);
+    this(List.of(), List.of(), List.of(), 1);
   }
 
   private Handlers(
-      List<Entry<S, Update<S, ?>>> commands, List<Entry<S, Object>> queries, int version) {
+      List<Entry<OfCommand<S>>> commands,
+      List<Entry<BiFunction<S, Object, Object>>> queries,
+      List<Entry<EffectHandler<Object>>> effects,
+      int version) {
     this.commands = commands;
     this.queries = queries;
+    this.effects = effects;
     this.version = version;
   }
 
@@ -59,11 +72,44 @@ public final class Handlers<S> {
     return onAny(type, Objects.requireNonNull(handler, "handler")::apply);
   }
 
-  /** Like {@link #onCommand}, for a class that need not implement {@link Command}. */
+  /**
+   * Like {@link #onCommand(Class, BiFunction)}, for a handler that also gets the time, and can
+   * start timers and request effects. In a running group, add the first such handler after {@link
+   * #fromVersion}.
+   */
+  public <R, C extends Command<R>> Handlers<S> onCommand(
+      Class<C> type, ContextHandler<S, C, R> handler) {
+    Objects.requireNonNull(handler, "handler");
+    return withCommand(
+        type,
+        true,
+        (state, command, context) ->
+            handler.apply(state, type.cast(command), Objects.requireNonNull(context)));
+  }
+
+  /** Like {@link #onCommand(Class, BiFunction)}, for a class that need not be a {@link Command}. */
   <C> Handlers<S> onAny(Class<C> type, BiFunction<S, C, Update<S, ?>> handler) {
-    Entry<S, Update<S, ?>> entry =
-        new Entry<>(type, version, (state, command) -> handler.apply(state, type.cast(command)));
-    return new Handlers<>(with(commands, entry), queries, version);
+    return withCommand(
+        type, false, (state, command, _) -> handler.apply(state, type.cast(command)));
+  }
+
+  private Handlers<S> withCommand(Class<?> type, boolean usesContext, OfCommand<S> function) {
+    Entry<OfCommand<S>> entry = new Entry<>(type, version, usesContext, function);
+    return new Handlers<>(with(commands, entry), queries, effects, version);
+  }
+
+  /**
+   * Adds the handler of an effect, which command handlers can then {@linkplain
+   * HandlerContext#effect request}. It need not be deterministic, and you may edit it without a new
+   * version. It must not use the state, so put all that it needs into the effect.
+   *
+   * @throws IllegalArgumentException if the class has a handler in this version already
+   */
+  public <E> Handlers<S> onEffect(Class<E> type, EffectHandler<E> handler) {
+    Objects.requireNonNull(handler, "handler");
+    Entry<EffectHandler<Object>> entry =
+        new Entry<>(type, version, false, (effect, id) -> handler.run(type.cast(effect), id));
+    return new Handlers<>(commands, queries, with(effects, entry), version);
   }
 
   /**
@@ -75,9 +121,9 @@ public final class Handlers<S> {
    */
   public <R, Q extends Query<R>> Handlers<S> onQuery(Class<Q> type, BiFunction<S, Q, R> handler) {
     Objects.requireNonNull(handler, "handler");
-    Entry<S, Object> entry =
-        new Entry<>(type, 1, (state, query) -> handler.apply(state, type.cast(query)));
-    return new Handlers<>(commands, with(queries, entry), version);
+    Entry<BiFunction<S, Object, Object>> entry =
+        new Entry<>(type, 1, false, (state, query) -> handler.apply(state, type.cast(query)));
+    return new Handlers<>(commands, with(queries, entry), effects, version);
   }
 
   /**
@@ -101,17 +147,33 @@ public final class Handlers<S> {
       throw new IllegalArgumentException(
           "the version after %d is %d, not %d".formatted(version, version + 1, next));
     }
-    return new Handlers<>(commands, queries, next);
+    return new Handlers<>(commands, queries, effects, next);
   }
 
-  private static <S, T> List<Entry<S, T>> with(List<Entry<S, T>> present, Entry<S, T> added) {
+  /** Returns these handlers without the versions after the given one. */
+  Handlers<S> upTo(int last) {
+    if (last < 1 || last > version) {
+      throw new IllegalArgumentException(noSuchVersion(last));
+    }
+    return new Handlers<>(upTo(commands, last), queries, upTo(effects, last), last);
+  }
+
+  private static <F> List<Entry<F>> upTo(List<Entry<F>> entries, int last) {
+    return entries.stream().filter(entry -> entry.version() <= last).toList();
+  }
+
+  String noSuchVersion(int wanted) {
+    return "the definition has the versions 1 to %d, and no version %d".formatted(version, wanted);
+  }
+
+  private static <F> List<Entry<F>> with(List<Entry<F>> present, Entry<F> added) {
     Objects.requireNonNull(added.type(), "type");
-    for (Entry<S, T> entry : present) {
+    for (Entry<F> entry : present) {
       if (entry.type() == added.type() && entry.version() == added.version()) {
         throw new IllegalArgumentException(added.type().getName() + " has two handlers");
       }
     }
-    List<Entry<S, T>> all = new ArrayList<>(present);
+    List<Entry<F>> all = new ArrayList<>(present);
     all.add(added);
     return all;
   }
@@ -120,9 +182,22 @@ public final class Handlers<S> {
     return version;
   }
 
-  /** The classes of all commands and queries. */
+  /** Returns the first version with a handler that uses the context. */
+  int agendaVersion() {
+    return commands.stream()
+        .filter(Entry::usesContext)
+        .mapToInt(Entry::version)
+        .min()
+        .orElse(UsesAgenda.NEVER);
+  }
+
+  /** The classes of all commands, queries and effects. */
   Stream<Class<?>> types() {
-    return Stream.concat(commands.stream(), queries.stream()).map(Entry::type);
+    return Stream.of(commandTypes(), queryTypes(), effectTypes()).flatMap(List::stream);
+  }
+
+  List<Class<?>> effectTypes() {
+    return effects.stream().<Class<?>>map(Entry::type).distinct().toList();
   }
 
   List<Class<?>> commandTypes() {
@@ -139,32 +214,45 @@ public final class Handlers<S> {
    * does not count, because its members may lack the command's class.
    */
   int versionNeededBy(Class<?> command) {
-    Entry<S, ?> found = null;
-    for (Entry<S, ?> entry : commands) {
-      if (entry.type().isAssignableFrom(command) && (found == null || isNarrower(entry, found))) {
+    return firstVersion(commands, command);
+  }
+
+  /** Like {@link #versionNeededBy}, for an effect. */
+  int versionOfEffect(Class<?> effect) {
+    return firstVersion(effects, effect);
+  }
+
+  private static <F> int firstVersion(List<Entry<F>> entries, Class<?> type) {
+    Entry<F> found = null;
+    for (Entry<F> entry : entries) {
+      if (entry.type().isAssignableFrom(type) && (found == null || isNarrower(entry, found))) {
         found = entry;
       }
     }
     return found == null ? 0 : found.version();
   }
 
-  private static boolean isNarrower(Entry<?, ?> entry, Entry<?, ?> than) {
+  private static boolean isNarrower(Entry<?> entry, Entry<?> than) {
     return entry.type() != than.type() && than.type().isAssignableFrom(entry.type());
   }
 
   /** Returns the command's handler in the given version, or null if there is none. */
-  @Nullable Entry<S, Update<S, ?>> ofCommand(Object command, int activeVersion) {
+  @Nullable Entry<OfCommand<S>> ofCommand(Object command, int activeVersion) {
     return newest(commands, command, activeVersion);
   }
 
-  @Nullable Entry<S, Object> ofQuery(Object query) {
+  @Nullable Entry<BiFunction<S, Object, Object>> ofQuery(Object query) {
     return newest(queries, query, 1);
   }
 
-  private static <S, T> @Nullable Entry<S, T> newest(
-      List<Entry<S, T>> entries, Object message, int activeVersion) {
-    Entry<S, T> found = null;
-    for (Entry<S, T> entry : entries) {
+  @Nullable Entry<EffectHandler<Object>> ofEffect(Object effect, int activeVersion) {
+    return newest(effects, effect, activeVersion);
+  }
+
+  private static <F> @Nullable Entry<F> newest(
+      List<Entry<F>> entries, Object message, int activeVersion) {
+    Entry<F> found = null;
+    for (Entry<F> entry : entries) {
       if (entry.version() <= activeVersion
           && (found == null || entry.version() > found.version())
           && entry.type().isInstance(message)) {

@@ -99,6 +99,16 @@ public abstract class Replicated<S> {
   }
 
   /**
+   * Returns this definition without the handlers of its later versions. A test can run it in place
+   * of the previous release. It still has today's classes and queries.
+   *
+   * @throws IllegalArgumentException if this definition has no such version
+   */
+  public Replicated<S> upToVersion(int version) {
+    return new EarlierVersion<>(this, version);
+  }
+
+  /**
    * Creates the state machine for one member. {@code PekkoRaft.start} calls this. Call it yourself
    * to start the group with a {@code RaftGroupSetup}.
    *

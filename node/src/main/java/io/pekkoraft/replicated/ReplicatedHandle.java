@@ -6,16 +6,22 @@ import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.callback.ApplicationErrors;
+import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.PatientClient;
+import io.pekkoraft.message.Refusals;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** Turns commands and queries into bytes, and outcomes into replies or exceptions. */
@@ -24,10 +30,14 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   private final CommandWriter commands;
   private final SerializedValues values;
   private final PatientClient client;
-  private final LongSupplier clock;
+  private final Watches watches;
+  private final ClientScheduler scheduler;
 
   /** The highest version of the state machine that the group is known to use. */
   private final AtomicInteger seenVersion;
+
+  /** The version for which all commands of this view wait. */
+  private final int leastVersion;
 
   private final Duration timeout;
   private final ApplicationErrors.Listener errors;
@@ -37,15 +47,19 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
       CommandWriter commands,
       SerializedValues values,
       PatientClient client,
-      LongSupplier clock,
+      Watches watches,
+      ClientScheduler scheduler,
       AtomicInteger seenVersion,
+      int leastVersion,
       Duration timeout,
       ApplicationErrors.Listener errors) {
     this.name = name;
     this.commands = commands;
     this.values = values;
     this.client = client;
-    this.clock = clock;
+    this.watches = watches;
+    this.scheduler = scheduler;
+    this.leastVersion = leastVersion;
     this.seenVersion = seenVersion;
     this.timeout = timeout;
     this.errors = errors;
@@ -76,7 +90,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     Class<?> type = Objects.requireNonNull(command, "command").getClass();
     byte[] bytes;
     try {
-      bytes = commands.write(command);
+      bytes = commands.write(command, leastVersion);
     } catch (IllegalArgumentException e) {
       return rejected(type, e);
     }
@@ -97,7 +111,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
    */
   private CompletionStage<Outcome> afterVersion(
       int needed, Function<Duration, CompletionStage<Outcome>> send) {
-    long startNanos = clock.getAsLong();
+    long startNanos = scheduler.monotonicNanos();
     return client
         .readUntil(
             RequestLayout.versionCheck(needed), answer -> !ReplyLayout.isRefused(answer), timeout)
@@ -111,7 +125,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
                 new Outcome.Rejected(ReplyLayout.text(answer)));
           }
           seenVersion.accumulateAndGet(needed, Math::max);
-          return send.apply(timeout.minusNanos(clock.getAsLong() - startNanos));
+          return send.apply(timeout.minusNanos(scheduler.monotonicNanos() - startNanos));
         });
   }
 
@@ -154,12 +168,49 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     Objects.requireNonNull(consistency, "consistency");
     return client
         .read(query, consistency, timeout)
-        .thenApply(outcome -> {
-          if (outcome instanceof ReadOutcome.Answered answered) {
-            return this.<R>reply(type, answered.answer(), Outcome.Rejected::new);
-          }
-          throw failure(type, ((ReadOutcome.Refused) outcome).why());
+        .thenApply(outcome -> this.<R>answer(type, outcome));
+  }
+
+  @SuppressWarnings("TypeParameterUnusedInFormals") // the query names the type
+  private <R> R answer(Class<?> type, ReadOutcome outcome) {
+    if (outcome instanceof ReadOutcome.Answered answered) {
+      return reply(type, answered.answer(), Outcome.Rejected::new);
+    }
+    throw failure(type, ((ReadOutcome.Refused) outcome).why());
+  }
+
+  @Override
+  public <R> Source<R, NotUsed> watch(Query<R> query) {
+    Class<?> type = Objects.requireNonNull(query, "query").getClass();
+    byte[] bytes;
+    try {
+      bytes = RequestLayout.query(values.writeUnchanged("the query", query));
+    } catch (UnserializableException e) {
+      return Source.failed(rejection(type, e));
+    }
+    return Source.unfoldResourceAsync(
+        () -> CompletableFuture.completedFuture(watches.open(bytes, timeout)),
+        watch -> watch.next().thenApply(outcome -> Optional.of(this.<R>answer(type, outcome))),
+        watch -> {
+          watch.end(Refusals.HANDLE_CLOSED);
+          return CompletableFuture.completedFuture(Done.done());
         });
+  }
+
+  @Override
+  public <R> CompletionStage<R> await(
+      Query<R> query, Predicate<? super R> condition, Duration limit) {
+    Class<?> type = Objects.requireNonNull(query, "query").getClass();
+    Objects.requireNonNull(condition, "condition");
+    byte[] bytes;
+    try {
+      bytes = RequestLayout.query(values.writeUnchanged("the query", query));
+    } catch (UnserializableException e) {
+      return rejected(type, e);
+    }
+    CompletionStage<ReadOutcome> met =
+        watches.until(bytes, outcome -> condition.test(this.<R>answer(type, outcome)), limit);
+    return told(query, met.thenApply(outcome -> this.<R>answer(type, outcome)));
   }
 
   /**
@@ -200,12 +251,16 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   }
 
   private <R> CompletionStage<R> rejected(Class<?> type, IllegalArgumentException e) {
+    // copy() wraps the failure in a CompletionException, so that it looks like all other failures.
+    return CompletableFuture.<R>failedFuture(rejection(type, e)).copy();
+  }
+
+  private RaftRequestException rejection(Class<?> type, IllegalArgumentException e) {
     errors.error("a request cannot be sent", e);
     RaftRequestException failure =
         failure(type, new Outcome.Rejected(String.valueOf(e.getMessage())));
     failure.initCause(e.getCause());
-    // copy() wraps the failure in a CompletionException, so that it looks like all other failures.
-    return CompletableFuture.<R>failedFuture(failure).copy();
+    return failure;
   }
 
   private RaftRequestException failure(Class<?> type, Outcome why) {
@@ -229,8 +284,20 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     if (other.isNegative() || other.isZero()) {
       throw new IllegalArgumentException("a timeout must be positive, not " + other);
     }
+    return view(leastVersion, other);
+  }
+
+  @Override
+  public ReplicatedValueRef<Object, S> fromVersion(int version) {
+    if (version < 1 || version > commands.handlers().newestVersion()) {
+      throw new IllegalArgumentException(commands.handlers().noSuchVersion(version));
+    }
+    return view(version, timeout);
+  }
+
+  private ReplicatedHandle<S> view(int version, Duration limit) {
     return new ReplicatedHandle<>(
-        name, commands, values, client, clock, seenVersion, other, errors);
+        name, commands, values, client, watches, scheduler, seenVersion, version, limit, errors);
   }
 
   @Override
@@ -251,5 +318,6 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   @Override
   public void close() {
     client.close();
+    watches.close();
   }
 }

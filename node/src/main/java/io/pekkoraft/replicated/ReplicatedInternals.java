@@ -7,9 +7,11 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.PatientClient;
+import io.pekkoraft.machine.AgendaChange;
 import io.pekkoraft.time.RequestTimeout;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
@@ -46,8 +48,10 @@ public final class ReplicatedInternals {
         new CommandWriter(definition.handlers(), values),
         values,
         patient,
-        scheduler::monotonicNanos,
+        new Watches(patient, scheduler),
+        scheduler,
         new AtomicInteger(1),
+        1,
         RequestTimeout.of(config),
         errors);
   }
@@ -63,7 +67,10 @@ public final class ReplicatedInternals {
    * costs. It also throws if the state after a command does not survive a serialization round trip.
    */
   public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {
-    return new ReplicatedMachine<>(definition, system).checkingRefusals().throwingAtFindings();
+    return new ReplicatedMachine<>(definition, system)
+        .checkingRefusals()
+        .throwingAtFindings()
+        .withoutThreads();
   }
 
   /** Returns a copy of the state of a machine that was created from a {@link Replicated}. */
@@ -94,6 +101,26 @@ public final class ReplicatedInternals {
   /** Returns the first version that has a handler for the class, or 0 if there is none. */
   public static int versionNeededBy(Replicated<?> definition, Class<?> command) {
     return definition.handlers().versionNeededBy(command);
+  }
+
+  /** Returns the types of the effects that have a handler. */
+  public static List<Class<?>> effectTypes(Replicated<?> definition) {
+    return definition.handlers().effectTypes();
+  }
+
+  /** Like {@link #versionNeededBy}, for an effect. */
+  public static int versionOfEffect(Replicated<?> definition, Class<?> effect) {
+    return definition.handlers().versionOfEffect(effect);
+  }
+
+  /** Has a machine report the timers and effects of each command that it applies, if any. */
+  public static void reportChanges(StateMachine machine, Consumer<List<AgendaChange>> listener) {
+    ((ReplicatedMachine<?>) machine).reportChangesTo(listener);
+  }
+
+  /** Returns the application's own definition, from which {@code upToVersion} made this one. */
+  public static Replicated<?> declared(Replicated<?> definition) {
+    return definition instanceof EarlierVersion<?> earlier ? earlier.whole : definition;
   }
 
   /** Turns a serialized value into a command that no version refuses as too early. */

@@ -2,15 +2,19 @@ package io.pekkoraft.replicated;
 
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.Printable;
+import io.pekkoraft.machine.AgendaChange;
+import io.pekkoraft.machine.AgendaContext;
 import io.pekkoraft.machine.ChangedByReaderException;
 import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.ComparedByValue;
 import io.pekkoraft.machine.LeavesArraysAlone;
 import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.UnreadableCommandException;
+import io.pekkoraft.machine.UsesAgenda;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import io.pekkoraft.time.TimeAndChance;
@@ -21,10 +25,14 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +51,12 @@ import org.slf4j.LoggerFactory;
  * means that this member runs different code.
  */
 final class ReplicatedMachine<S>
-    implements StateMachine, VaryingResults, SessionUsage, CheckedState, LeavesArraysAlone {
+    implements StateMachine,
+        VaryingResults,
+        SessionUsage,
+        CheckedState,
+        LeavesArraysAlone,
+        UsesAgenda {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
   private static final byte[] NO_REASON = {};
@@ -65,6 +78,7 @@ final class ReplicatedMachine<S>
 
   private final String name;
   private final Handlers<S> handlers;
+  private final int agendaVersion;
   private final boolean appliesQuickly;
   private final SerializedValues values;
   private final SerializerWatch serializer;
@@ -87,6 +101,17 @@ final class ReplicatedMachine<S>
    * on all of them, so without {@link #onFinding} it would hide a getter that changes the state.
    */
   private final @Nullable ComparedStates compared;
+
+  private EffectCalls effects;
+
+  /** Set in tests, to see the timers and effects of each command. */
+  private Consumer<List<AgendaChange>> onChanges = changes -> {};
+
+  /**
+   * Grows whenever the state may have changed. It is not replicated, and begins at a reading of the
+   * clock, so that a watch does not take another member's state for the same.
+   */
+  private long changeCount;
 
   private int uncheckedCommands;
   private S state;
@@ -118,7 +143,11 @@ final class ReplicatedMachine<S>
     appliesQuickly = definition.appliesQuickly();
     values = new SerializedValues(system);
     loader = system.dynamicAccess().classLoader();
-    watch = new StateWatch(TimeAndChance.of(system)::monotonicNanos);
+    agendaVersion = handlers.agendaVersion();
+    effects = EffectCalls.of(handlers, values, system);
+    LongSupplier clock = TimeAndChance.of(system)::monotonicNanos;
+    changeCount = clock.getAsLong();
+    watch = new StateWatch(clock);
     serializer = new SerializerWatch(values);
     roundTrip = new RoundTripCheck(name, values, serializer);
     S empty = Objects.requireNonNull(definition.emptyState(), "emptyState() returned null");
@@ -147,6 +176,16 @@ final class ReplicatedMachine<S>
     return this;
   }
 
+  /** Calls the handlers of effects on the simulation's thread. */
+  ReplicatedMachine<S> withoutThreads() {
+    effects = new EffectCalls(handlers, values, Runnable::run);
+    return this;
+  }
+
+  void reportChangesTo(Consumer<List<AgendaChange>> listener) {
+    onChanges = listener;
+  }
+
   S copyOfState() {
     return asState(values.read(STATE, serializedState()));
   }
@@ -167,6 +206,11 @@ final class ReplicatedMachine<S>
   @Override
   public int newestVersion() {
     return handlers.newestVersion();
+  }
+
+  @Override
+  public int agendaVersion() {
+    return agendaVersion;
   }
 
   @Override
@@ -216,17 +260,58 @@ final class ReplicatedMachine<S>
     if (needed > version) {
       return tooEarly(needed);
     }
-    Object command = readCommand(bytes);
+    byte[] value = RequestLayout.valueOfCommand(bytes);
+    Object command = readCommand(value);
+    String lack = lackOfRoom(context, command);
+    return lack.isEmpty() ? handle(context, command, value, true) : ReplyLayout.refused(lack);
+  }
+
+  @Override
+  public void timer(CommandContext context, String timer) {
+    AgendaContext agenda = (AgendaContext) context;
+    Object command = readCommand(agenda.dueCommand());
+    if (lackOfRoom(context, command).isEmpty()) {
+      var unused = handle(context, command, agenda.dueCommand(), false);
+    } else {
+      agenda.postpone();
+    }
+  }
+
+  @Override
+  public CompletionStage<?> carryOut(Effect effect) {
+    return effects.start(effect, version);
+  }
+
+  private String lackOfRoom(CommandContext context, Object command) {
+    return version < agendaVersion
+        ? ""
+        : ((AgendaContext) context).lackOfRoom(command.getClass().getName());
+  }
+
+  /**
+   * Runs a command's handler, and returns the result.
+   *
+   * @param value the serialized command
+   * @param hasSender false for the command of a timer, whose reply is dropped
+   */
+  private byte[] handle(CommandContext entry, Object command, byte[] value, boolean hasSender) {
     var handler = handlers.ofCommand(command, version);
     if (handler == null) {
       throw differsFromSender("there is no handler for " + command.getClass().getName(), null);
     }
     OfSameObject before = watch.beforeCommand(command.getClass(), state);
+    CollectingContext context =
+        handler.usesContext()
+            ? new CollectingContext(handlers, values, version, (AgendaContext) entry)
+            : null;
     Consumer<Object> comparison =
-        compared == null ? null : compared.before(name, version, bytes, state, values);
+        compared == null ? null : compared.before(name, version, value, context, state, values);
+    changeCount++;
     Update<S, ?> update;
     try {
-      update = Objects.requireNonNull(handler.function().apply(state, command), "it returned null");
+      update =
+          Objects.requireNonNull(
+              handler.function().apply(state, command, context), "it returned null");
     } catch (Exception e) {
       rethrowIfProcessSpecific(e);
       if (isRestored && e instanceof ClassCastException) {
@@ -246,6 +331,7 @@ final class ReplicatedMachine<S>
                   + " command, return Update.refuse. The handler threw "
                   + e);
     }
+    List<AgendaChange> changes = context == null ? List.of() : context.end();
     Object reason = update.refusal().orElse(null);
     if (reason != null) {
       changed(command, false);
@@ -253,11 +339,19 @@ final class ReplicatedMachine<S>
       return refusal(command, before, "the handler refused it with " + named, written(reason));
     }
     @SuppressWarnings("ReferenceEquality")
-    boolean isReplaced = update.state() != state;
-    state = update.state();
+    boolean isReplaced = update.stateOr(state) != state;
+    state = update.stateOr(state);
+    if (!changes.isEmpty()) {
+      ((AgendaContext) entry).change(command.getClass().getName(), changes);
+      digests.requested(changes);
+      onChanges.accept(changes);
+    }
     changed(command, isReplaced);
     if (comparison != null) {
       comparison.accept(state);
+    }
+    if (!hasSender) {
+      return NO_REASON;
     }
     digests.replied(update.reply());
     return reply(update.reply());
@@ -298,9 +392,9 @@ final class ReplicatedMachine<S>
             .formatted(needed, version));
   }
 
-  private Object readCommand(byte[] bytes) {
+  private Object readCommand(byte[] value) {
     try {
-      return values.read("the command", RequestLayout.valueOfCommand(bytes));
+      return values.read("the command", value);
     } catch (UnserializableException e) {
       throw differsFromSender(String.valueOf(e.getMessage()), e);
     }
@@ -382,6 +476,9 @@ final class ReplicatedMachine<S>
 
   @Override
   public byte[] query(byte[] bytes) {
+    if (RequestLayout.isChangeCount(bytes)) {
+      return ReplyLayout.replied(ByteBuffer.allocate(Long.BYTES).putLong(changeCount).array());
+    }
     if (RequestLayout.isWholeState(bytes)) {
       return wholeState();
     }
@@ -520,6 +617,7 @@ final class ReplicatedMachine<S>
       isInUse = wasInUse;
       emptyState = wasInUse ? emptyState : bytes;
       isRestored = wasInUse;
+      changeCount++;
       roundTrip.restored();
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);

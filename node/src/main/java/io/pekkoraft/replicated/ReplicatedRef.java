@@ -7,8 +7,11 @@ import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.ReadConsistency;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Sends commands and queries to a {@link Replicated} state. It is safe to use from any thread, so
@@ -68,6 +71,29 @@ public interface ReplicatedRef<S> extends AutoCloseable {
   /** Answers a query from a state that is as recent as the given consistency demands. */
   <R> CompletionStage<R> read(Query<R> query, ReadConsistency consistency);
 
+  /**
+   * Emits the answer to a query, and then the answer again whenever it has changed. The first
+   * answer includes every command confirmed before the stream started, and no answer is older than
+   * the one before it. Changes may be merged: a slow reader gets the latest answer. The stream sees
+   * the same answer twice only if the serializer writes it differently.
+   *
+   * <p>The stream goes on through elections. It fails with a {@link RaftRequestException} if the
+   * query fails, the handle is closed, or the group has not answered for this handle's timeout. A
+   * member that is cut off in silence is noticed ten seconds later.
+   *
+   * @param query is serialized before this method returns
+   */
+  <R> Source<R, NotUsed> watch(Query<R> query);
+
+  /**
+   * Waits until the answer to a query meets a condition, and returns that answer. As with {@link
+   * #watch}, an answer that holds only briefly may be missed.
+   *
+   * @param timeout how long to wait, also while the group does not answer. The stage then fails
+   *     with a {@link RaftRequestException} whose outcome is {@code TimedOut}
+   */
+  <R> CompletionStage<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout);
+
   /** Returns a copy of the whole state, which includes every command confirmed before this call. */
   default CompletionStage<S> state() {
     return state(ReadConsistency.linearizable());
@@ -97,6 +123,15 @@ public interface ReplicatedRef<S> extends AutoCloseable {
    */
   ReplicatedRef<S> withTimeout(Duration timeout);
 
+  /**
+   * Returns a view of this handle whose commands wait, up to their timeout, until the group uses
+   * the given version. Use it for a command that has gained a field, which an earlier handler would
+   * ignore.
+   *
+   * @throws IllegalArgumentException if the definition has no such version
+   */
+  ReplicatedRef<S> fromVersion(int version);
+
   /** Returns the timeout of this handle's requests. */
   Duration timeout();
 
@@ -121,8 +156,9 @@ public interface ReplicatedRef<S> extends AutoCloseable {
   }
 
   /**
-   * Refuses further requests, and ends this handle's sessions when the outstanding commands have
-   * ended. It does not block. It does not stop the member: {@link RaftGroup#stop} does that.
+   * Refuses further requests, fails all watches, and ends this handle's sessions when the
+   * outstanding commands have ended. It does not block. It does not stop the member: {@link
+   * RaftGroup#stop} does that.
    */
   @Override
   void close();

@@ -45,6 +45,11 @@ public final class ReplicatedValue<C, S> extends Replicated<S> {
     return new ReplicatedValue<>(name(), emptyState, with(earlier, commandType, handler));
   }
 
+  @Override
+  public ReplicatedValue<C, S> upToVersion(int version) {
+    return new ReplicatedValue<>(name(), emptyState, handlers.upTo(version));
+  }
+
   private static <C, S> Handlers<S> with(
       Handlers<S> earlier, Class<C> commandType, BiFunction<S, C, S> handler) {
     Objects.requireNonNull(handler, "handler");

@@ -23,4 +23,7 @@ public interface ReplicatedValueRef<C, S> extends ReplicatedRef<S> {
 
   @Override
   ReplicatedValueRef<C, S> withTimeout(Duration timeout);
+
+  @Override
+  ReplicatedValueRef<C, S> fromVersion(int version);
 }

@@ -12,6 +12,7 @@ final class RequestLayout {
   private static final byte QUERY = (byte) 0xC2;
   private static final byte WHOLE_STATE = (byte) 0xC3;
   private static final byte VERSION_CHECK = (byte) 0xC4;
+  private static final byte CHANGE_COUNT = (byte) 0xC5;
   private static final int COMMAND_HEADER = 1 + Integer.BYTES;
 
   private RequestLayout() {}
@@ -70,6 +71,15 @@ final class RequestLayout {
     return query.length == 1 + Integer.BYTES && query[0] == VERSION_CHECK
         ? ByteBuffer.wrap(query).getInt(1)
         : 0;
+  }
+
+  /** Returns a query whose answer differs from the last one if the state may have changed. */
+  static byte[] changeCount() {
+    return new byte[] {CHANGE_COUNT};
+  }
+
+  static boolean isChangeCount(byte[] query) {
+    return query.length == 1 && query[0] == CHANGE_COUNT;
   }
 
   static byte[] wholeState() {

@@ -99,19 +99,20 @@ final class SerializedValues {
   }
 
   /**
-   * Serializes a command, which is always read back, because no member could pass over it.
+   * Serializes a command or an effect. It is always read back, because no member could pass over
+   * it.
    *
    * @param hasHandler tests the copy, which may equal the command although it has another class
    */
-  byte[] writeCommand(Object command, Predicate<Object> hasHandler) {
+  byte[] writeStored(String role, Object value, Predicate<Object> hasHandler) {
     return writeAndCompare(
-        "the command",
-        command,
+        role,
+        value,
         (copy, bytes) -> {
           if (!hasHandler.test(copy)) {
             throw new ClassCastException("it comes back as a " + copy.getClass().getName());
           }
-          UnchangedValues.requireSame(codec, command, copy);
+          UnchangedValues.requireSame(codec, value, copy);
         });
   }
 

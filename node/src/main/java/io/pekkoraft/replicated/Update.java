@@ -3,6 +3,7 @@ package io.pekkoraft.replicated;
 import io.pekkoraft.annotation.StableApi;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 @StableApi
 public final class Update<S, R> {
+  private static final String NULL_REPLY =
+      "the reply is null; reply with Done.done() or an Optional";
+
+  /** Null if the command is refused, or the state stays the same object. */
   private final @Nullable S state;
+
   private final @Nullable R reply;
   private final @Nullable Object refusal;
 
@@ -31,8 +37,23 @@ public final class Update<S, R> {
   public static <S, R> Update<S, R> of(S state, R reply) {
     return new Update<>(
         Objects.requireNonNull(state, "the new state is null"),
-        Objects.requireNonNull(reply, "the reply is null; reply with Done.done() or an Optional"),
+        Objects.requireNonNull(reply, NULL_REPLY),
         null);
+  }
+
+  /** Changes the state, and replies with {@link Done}. */
+  public static <S> Update<S, Done> done(S state) {
+    return of(state, Done.done());
+  }
+
+  /** Keeps the present state, and replies. */
+  public static <S, R> Update<S, R> reply(R reply) {
+    return new Update<>(null, Objects.requireNonNull(reply, NULL_REPLY), null);
+  }
+
+  /** Keeps the present state, and replies with {@link Done}. */
+  public static <S> Update<S, Done> none() {
+    return reply(Done.done());
   }
 
   /**
@@ -55,10 +76,18 @@ public final class Update<S, R> {
   /**
    * Returns the state after the command.
    *
-   * @throws IllegalStateException if this is a refusal
+   * @throws IllegalStateException if this is a refusal, or keeps the present state
    */
   public S state() {
+    if (state == null && refusal == null) {
+      throw new IllegalStateException("this update keeps the present state; use stateOr");
+    }
     return present(state);
+  }
+
+  /** Returns the state after the command, given the state before it. */
+  public S stateOr(S present) {
+    return state == null ? present : state;
   }
 
   /**

@@ -1,9 +1,11 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.machine.AgendaChange;
 import io.pekkoraft.machine.ChangedByReaderException;
 import io.pekkoraft.machine.ComparedByValue;
 import io.pekkoraft.values.ValueClass;
 import io.pekkoraft.values.ValueDigest;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ final class ValueDigests implements ComparedByValue {
   private final long empty;
   private final long emptyParts;
   private @Nullable Object reply;
+  private long requests;
 
   /**
    * @param state supplies the present state, which is the empty one now
@@ -39,13 +42,38 @@ final class ValueDigests implements ComparedByValue {
     reply = value;
   }
 
+  /**
+   * Lets timers and effects count like a reply. Their values do not count, because a later build
+   * may add a field to their classes.
+   */
+  void requested(List<AgendaChange> changes) {
+    for (AgendaChange change : changes) {
+      long digest =
+          switch (change) {
+            case AgendaChange.StartTimer start ->
+                ofTimer(start.name(), start.after().getSeconds(), start.after().getNano());
+            case AgendaChange.StartTimerAt start ->
+                -ofTimer(start.name(), start.time().getEpochSecond(), start.time().getNano());
+            case AgendaChange.CancelTimer cancel -> cancel.name().hashCode();
+            case AgendaChange.RequestEffect _ -> 0;
+          };
+      requests = 31 * requests + digest + 1;
+    }
+  }
+
+  private static long ofTimer(String name, long seconds, int nanos) {
+    return (31L * name.hashCode() + seconds) * 1_000_000_007 + nanos;
+  }
+
   @Override
   public long takeReplyDigest() {
-    Object value = reply;
+    long digest = requests + (reply == null ? 0 : ofReply(reply));
     reply = null;
-    if (value == null) {
-      return 0;
-    }
+    requests = 0;
+    return digest;
+  }
+
+  private long ofReply(Object value) {
     boolean isState = stateClass.isInstance(value) && !ValueClass.of(value).isOpaque();
     return 1 + (isState ? ofState(value, ValueDigest.MAX_REPLY_PARTS) : ValueDigest.ofReply(value));
   }

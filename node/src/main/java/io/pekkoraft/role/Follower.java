@@ -206,7 +206,7 @@ public final class Follower extends Role {
     subsystems.lateLeader.heard(from, heartbeat);
     subsystems.results.compare(header, heartbeat);
     subsystems.compaction.absent().allHave(heartbeat.sharedIndex());
-    replies.answer(from, heartbeat, matched);
+    replies.answer(header, heartbeat, matched);
     subsystems.forwarding.repeatLost(from);
     reads.heard(from);
     return this;

@@ -1,6 +1,7 @@
 package io.pekkoraft.role;
 
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
@@ -56,10 +57,10 @@ final class FollowerReplies {
    *
    * @param matched the last index at which this log is known to match the leader's
    */
-  void answer(NodeId leader, Heartbeat heartbeat, long matched) {
+  void answer(Header header, Heartbeat heartbeat, long matched) {
     ResultCheck.Report report = results.report(applying.appliedIndex());
     node.send(
-        leader,
+        header.from(),
         new HeartbeatReply(
             node.state().term(),
             heartbeat.sentNanos(),
@@ -72,7 +73,8 @@ final class FollowerReplies {
             node.monotonicNanos(),
             node.version(),
             report.hash(),
-            report.index()));
+            report.index()),
+        header.timeOfDayMicros() != Header.NO_TIME);
   }
 
   /**

@@ -110,8 +110,8 @@ public final class Leader extends Role {
       appendOwn(LogEntry.Kind.SESSION, epoch);
     }
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
-    if (awaitsVersion()) {
-      replication.sendHeartbeats(); // only heartbeat replies report the members' versions
+    if (awaitsVersion() || parts.timeOfDay.isAwaited()) {
+      replication.sendHeartbeats(); // only their replies report the members' versions and clocks
     }
     parts.transfer.elected();
     return this;
@@ -148,7 +148,8 @@ public final class Leader extends Role {
         parts.membership.asked(change);
         changesMembers = true;
       } else if (parts.admission.admits(request, uncommittedBytes, entries)
-          && parts.logTime.admits(request)) {
+          && parts.logTime.admits(request)
+          && parts.timeOfDay.admits(request)) {
         long index = addEntry(entries, request.kind(), parts.logTime.payload(request));
         subsystems.requests.appended(index, request);
         parts.timed.appended(index, request);
@@ -217,7 +218,8 @@ public final class Leader extends Role {
     return commit();
   }
 
-  Role onHeartbeatReply(NodeId from, HeartbeatReply reply) {
+  Role onHeartbeatReply(Header header, HeartbeatReply reply) {
+    NodeId from = header.from();
     quorum.answered(from);
     leadership.promised(from, reply.sentNanos(), reply.holdOffNanos());
     replication.onHeartbeatReply(from, reply);
@@ -225,7 +227,8 @@ public final class Leader extends Role {
     replication.flushNotices().onHeartbeatReply(from, reply);
     parts.reads.proceed();
     leadership.prove();
-    duties.prepareNewGroup();
+    parts.timeOfDay.heard(header, reply.sentNanos());
+    duties.prepareTerm();
     return this;
   }
 

@@ -51,21 +51,33 @@ final class LeaderDuties {
     runAutopilot();
     parts.leadership.prove();
     carryOutEffects();
+    propose(parts.timeOfDay.record());
     propose(parts.logTime.tick());
-    propose(parts.version.raise());
+    raiseVersion();
     propose(parts.epoch.name());
     propose(parts.keyLimit.name());
-    prepareNewGroup();
+    prepareTerm();
   }
 
   /**
-   * Proposes the upgrade of a new group's state machine version. This also runs between heartbeats,
-   * because the group's first commands are held back until the upgrade is done.
+   * Proposes the entries for which commands wait: the time of day, and the upgrade of a new group's
+   * state machine version. So this also runs between heartbeats.
    */
-  void prepareNewGroup() {
+  void prepareTerm() {
+    if (parts.timeOfDay.isAwaited()) {
+      propose(parts.timeOfDay.record());
+    }
     if (parts.first.arePending()) {
-      propose(parts.version.raise());
+      raiseVersion();
       propose.accept(List.of()); // releases the held commands if their wait is over
+    }
+  }
+
+  private void raiseVersion() {
+    ClientRequest raise = parts.version.raise();
+    if (raise != null) {
+      propose(raise);
+      propose(parts.timeOfDay.record()); // the next version may be the first that uses it
     }
   }
 
@@ -85,7 +97,7 @@ final class LeaderDuties {
       carryOutEffects();
     }
     parts.leadership.prove();
-    prepareNewGroup();
+    prepareTerm();
   }
 
   boolean hasEffects() {

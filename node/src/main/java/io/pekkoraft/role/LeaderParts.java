@@ -15,6 +15,7 @@ import io.pekkoraft.role.membership.FirstCommands;
 import io.pekkoraft.role.membership.KeyLimitRecorder;
 import io.pekkoraft.role.membership.MembershipChange;
 import io.pekkoraft.role.membership.PeerLiveness;
+import io.pekkoraft.role.membership.TimeOfDayRecorder;
 import io.pekkoraft.role.membership.TrialWrite;
 import io.pekkoraft.role.membership.VersionUpgrade;
 import io.pekkoraft.role.read.LeaderReads;
@@ -55,6 +56,7 @@ final class LeaderParts {
   final FirstCommands first;
   final EpochRecorder epoch;
   final KeyLimitRecorder keyLimit;
+  final TimeOfDayRecorder timeOfDay;
   final MembershipChange membership;
 
   /**
@@ -114,6 +116,7 @@ final class LeaderParts {
     first = new FirstCommands(node, applying, version, liveness);
     epoch = new EpochRecorder(node, applying);
     keyLimit = new KeyLimitRecorder(node);
+    timeOfDay = new TimeOfDayRecorder(node, logTime, version);
     membership =
         new MembershipChange(
             node,

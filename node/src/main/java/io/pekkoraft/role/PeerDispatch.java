@@ -116,7 +116,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   @Override
   public Role onHeartbeatReply(HeartbeatReply reply) {
-    return role instanceof Leader leader ? leader.onHeartbeatReply(from(), reply) : role;
+    return role instanceof Leader leader ? leader.onHeartbeatReply(header, reply) : role;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.CheckedState.Finding;
 import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.UnreadableCommands;
+import io.pekkoraft.machine.UsesAgenda;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -45,6 +46,8 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
 
   boolean hasManyElections;
   boolean waitsForTurn;
+  public int agendaVersion = UsesAgenda.NEVER;
+  public long timeOfDayAtZeroMicros;
 
   @Override
   public boolean hasManyElections() {
@@ -140,6 +143,11 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void cancel(Timeout timer) {
     timers.remove(timer);
+  }
+
+  @Override
+  public long timeOfDayMicros() {
+    return timeOfDayAtZeroMicros + now / 1000;
   }
 
   @Override
@@ -280,6 +288,11 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public int version() {
     return 1;
+  }
+
+  @Override
+  public int agendaVersion() {
+    return agendaVersion;
   }
 
   @Override

@@ -180,6 +180,23 @@ public sealed interface SessionRequest {
     }
   }
 
+  /**
+   * Records what the voters' clocks say, as bounds for the time of day minus the log time. Both are
+   * nanoseconds.
+   *
+   * @param lowest the clocks of a majority have reached this value
+   * @param highest the clocks of a majority have not passed this value
+   */
+  record TimeOfDay(long lowest, long highest) implements SessionRequest {
+    @Override
+    public byte[] toBytes() {
+      Output output = begin(13, 2 * Long.BYTES);
+      output.writeLong(lowest);
+      output.writeLong(highest);
+      return output.toBytes();
+    }
+  }
+
   byte[] toBytes();
 
   /** Whether these are the bytes of a {@link Timed}. */
@@ -227,6 +244,7 @@ public sealed interface SessionRequest {
             case 10 -> new NameEpoch(counter(input), input.readLong());
             case 11 -> new LimitKeys(counter(input));
             case 12 -> new StopAtUnreadable();
+            case 13 -> new TimeOfDay(input.readLong(), input.readLong());
             default -> throw new MalformedBytesException("unknown session operation " + operation);
           };
       Fields.expectEnd(input);

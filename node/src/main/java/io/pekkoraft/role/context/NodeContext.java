@@ -160,8 +160,18 @@ public final class NodeContext {
    * are durable. It is dropped if a new term or a truncation makes it obsolete first.
    */
   public void send(NodeId to, PeerMessage message) {
+    send(to, message, false);
+  }
+
+  /**
+   * Like {@link #send(NodeId, PeerMessage)}.
+   *
+   * @param withTime whether the header tells this member's time of day
+   */
+  public void send(NodeId to, PeerMessage message, boolean withTime) {
+    Header header = headerTo(to, bootIds.of(to));
     outbox.add(
-        new Envelope(headerTo(to, bootIds.of(to)), message),
+        new Envelope(withTime ? header.at(timeOfDayMicros()) : header, message),
         journal.newestTicket(),
         journal.durableTicket());
   }
@@ -321,6 +331,11 @@ public final class NodeContext {
     return ports.monotonicNanos();
   }
 
+  /** See {@link NodePorts#timeOfDayMicros}. */
+  public long timeOfDayMicros() {
+    return ports.timeOfDayMicros();
+  }
+
   public RandomGenerator random() {
     return ports.random();
   }
@@ -343,6 +358,11 @@ public final class NodeContext {
   /** Returns the newest state machine version that this member may activate as leader. */
   public int allowedVersion() {
     return Math.min(ports.version(), ports.allowedVersion());
+  }
+
+  /** See {@link NodePorts#agendaVersion}. */
+  public int agendaVersion() {
+    return ports.agendaVersion();
   }
 
   /** See {@link NodePorts#carryOutEffects}. */

@@ -131,6 +131,9 @@ public interface NodePorts {
    */
   long monotonicNanos();
 
+  /** Reads the wall clock, in microseconds since 1970. It may be wrong, and may jump. */
+  long timeOfDayMicros();
+
   RandomGenerator random();
 
   /** Returns the newest version that the state machine supports. */
@@ -138,6 +141,9 @@ public interface NodePorts {
 
   /** See {@link io.pekkoraft.machine.SystemMachine#allowedVersion}. */
   int allowedVersion();
+
+  /** See {@link Applier#agendaVersion}. */
+  int agendaVersion();
 
   /** See {@link Applier#storedIndex}. */
   long storedIndex();

@@ -74,6 +74,7 @@ public final class FirstCommands {
       SessionRequest request = SessionEntry.ofPayload(entry.payload()).request();
       return request instanceof SessionRequest.RaiseVersion
           || request instanceof SessionRequest.StopAtUnreadable
+          || request instanceof SessionRequest.TimeOfDay
           || request instanceof SessionRequest.NameEpoch;
     } catch (MalformedBytesException ofNewerRelease) {
       return false;

@@ -31,6 +31,9 @@ public final class VersionUpgrade {
   /** The active version, or 0 until all entries of earlier terms have been applied. */
   private int activeVersion;
 
+  /** The version that {@link #pending} activates, or 0 if it activates none. */
+  private int pendingVersion;
+
   public VersionUpgrade(NodeContext node, Replication replication, PeerLiveness liveness) {
     this.node = node;
     this.replication = replication;
@@ -49,13 +52,26 @@ public final class VersionUpgrade {
     if (activeVersion == 0 || (pending != null && !pending.isDone())) {
       return null;
     } else if (allKnow(activeVersion + 1)) {
-      pending = new InternalRequest(new SessionRequest.RaiseVersion(activeVersion + 1));
+      pendingVersion = activeVersion + 1;
+      pending = new InternalRequest(new SessionRequest.RaiseVersion(pendingVersion));
     } else if (mayStopAtUnreadable(false)) {
+      pendingVersion = 0;
       pending = new InternalRequest(new SessionRequest.StopAtUnreadable());
     } else {
       return null;
     }
     return pending;
+  }
+
+  /** Returns the version after all entries that this leader has proposed, or 0 if it is unknown. */
+  int coming() {
+    return Math.max(activeVersion, pendingVersion);
+  }
+
+  /** Returns the version that is in force just before the request, or 0 if it is unknown. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
+  int before(ClientRequest request) {
+    return request == pending ? activeVersion : coming();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.pekkoraft.role.replication;
 
 import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.machine.UsesAgenda;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.role.apply.ResultSamples;
@@ -49,7 +50,7 @@ final class HeartbeatSender {
         node.send(progress.follower, new OtherLife(node.state().term()));
       }
       List<Integer> results = replication.resultVote().samplesFor(progress);
-      node.send(progress.follower, heartbeat(progress, now, results));
+      send(progress, now, results);
       progress.beat(now);
       SnapshotDelivery delivery = progress.delivery();
       if (delivery != null) {
@@ -71,6 +72,12 @@ final class HeartbeatSender {
         || node.keepsLease()
         || progress.ackedSentNanos() - progress.beatNanos() >= 0
         || nextBeatNanos - progress.beatNanos() > settings.electionTimeoutNanos() / 2;
+  }
+
+  /** A time in the header asks the follower for its own. */
+  private void send(Progress progress, long nowNanos, List<Integer> results) {
+    boolean usesTime = node.agendaVersion() != UsesAgenda.NEVER;
+    node.send(progress.follower, heartbeat(progress, nowNanos, results), usesTime);
   }
 
   private Heartbeat heartbeat(Progress progress, long nowNanos, List<Integer> results) {
@@ -106,7 +113,7 @@ final class HeartbeatSender {
     long now = clock.stampAfter(clock.newestNanos());
     for (Progress progress : replication.followers()) {
       if (node.state().configuration().isVoter(progress.follower)) {
-        node.send(progress.follower, heartbeat(progress, now, List.of()));
+        send(progress, now, List.of());
       }
     }
     return now;
@@ -117,7 +124,7 @@ final class HeartbeatSender {
     long now = clock.stamp();
     for (Progress progress : replication.followers()) {
       if (progress.mode() == Progress.Mode.REPLICATE) {
-        node.send(progress.follower, heartbeat(progress, now, List.of()));
+        send(progress, now, List.of());
       }
     }
   }

@@ -55,7 +55,12 @@ public final class LogClock {
   }
 
   private long nowNanos() {
-    return atElectionNanos + (monotonicNanos.getAsLong() - knownSinceNanos);
+    return at(monotonicNanos.getAsLong());
+  }
+
+  /** Converts a reading of this leader's monotonic clock into log time, which must be known. */
+  public long at(long readingNanos) {
+    return atElectionNanos + (readingNanos - knownSinceNanos);
   }
 
   /**

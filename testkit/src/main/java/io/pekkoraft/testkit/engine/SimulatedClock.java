@@ -7,6 +7,9 @@ import java.util.random.RandomGenerator;
  * when the process on that machine ends.
  */
 public final class SimulatedClock {
+  /** The time of day at virtual time 0, which is the start of 2026. */
+  public static final long BEGINNING_MICROS = 1_767_225_600_000_000L;
+
   private long originNanos;
   private double rate;
   private long stoppedNanos = -1;

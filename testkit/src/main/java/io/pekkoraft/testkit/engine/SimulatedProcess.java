@@ -234,6 +234,11 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   @Override
+  public long timeOfDayMicros() {
+    return SimulatedClock.BEGINNING_MICROS + simulation.nowNanos() / 1000;
+  }
+
+  @Override
   public long monotonicNanos() {
     return timers.monotonicNanos();
   }
@@ -360,6 +365,11 @@ public final class SimulatedProcess implements NodePorts {
   @Override
   public long logAllowance(long logBytes, int multiple) {
     return Long.MAX_VALUE;
+  }
+
+  @Override
+  public int agendaVersion() {
+    return machine.agendaVersion();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.pekkoraft.machine.ResultHistory;
 import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.TableFullException;
 import io.pekkoraft.machine.UnreadableCommands;
+import io.pekkoraft.machine.UsesAgenda;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
@@ -100,6 +101,10 @@ final class SimulatedStateMachine {
 
   int version() {
     return applier.version();
+  }
+
+  int agendaVersion() {
+    return applier.agendaVersion();
   }
 
   long storedIndex() {
@@ -333,6 +338,19 @@ final class SimulatedStateMachine {
     }
 
     @Override
+    public int agendaVersion() {
+      return state instanceof ApplicationState application
+              && application.machine() instanceof UsesAgenda user
+          ? user.agendaVersion()
+          : UsesAgenda.NEVER;
+    }
+
+    /** The checks follow the timers of the byte API, which the agenda does not use. */
+    private CommandContext watched(CommandContext context, long operation) {
+      return agendaVersion() == UsesAgenda.NEVER ? checks.watched(context, operation) : context;
+    }
+
+    @Override
     public long stateHash() {
       return state.stateHash();
     }
@@ -360,7 +378,7 @@ final class SimulatedStateMachine {
     public byte[] apply(CommandContext context, LogEntry command) {
       called = command;
       byte[] result =
-          state.apply(checks.watched(context, CommandNumbers.idOf(command.payload())), command);
+          state.apply(watched(context, CommandNumbers.idOf(command.payload())), command);
       if (simulation.poison().harms(node, command)) { // throws after the state has changed
         simulation.counters().add(Counters.Kind.POISONED);
         throw new IllegalStateException("simulated: no code for " + command);
@@ -370,8 +388,10 @@ final class SimulatedStateMachine {
 
     @Override
     public void timer(CommandContext context, String name) {
-      checks.timerDue(name);
-      state.timer(checks.watched(context, 0), name);
+      if (agendaVersion() == UsesAgenda.NEVER) {
+        checks.timerDue(name);
+      }
+      state.timer(watched(context, 0), name);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.context.NodeObserver;
+import io.pekkoraft.testkit.engine.SimulatedClock;
 import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.recording.ObservedMember;
@@ -33,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class Machine {
   private static final int PORT = 2551;
   private static final int FIRST_TRANSPORT_PORT = 20_000;
-
-  /** The time of day at virtual time 0, which is the start of 2026. */
-  private static final long BEGINNING_MICROS = 1_767_225_600_000_000L;
 
   private static final Duration TERMINATION_LIMIT = Duration.ofSeconds(60);
 
@@ -167,7 +165,7 @@ public final class Machine {
   }
 
   private long timeOfDayMicros() {
-    return BEGINNING_MICROS + world.time().nowNanos() / 1000 + timeOfDayErrorMicros;
+    return SimulatedClock.BEGINNING_MICROS + world.time().nowNanos() / 1000 + timeOfDayErrorMicros;
   }
 
   @InternalApi

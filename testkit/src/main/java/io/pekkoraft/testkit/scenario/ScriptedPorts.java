@@ -63,6 +63,11 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
+  public long timeOfDayMicros() {
+    return delegate.timeOfDayMicros();
+  }
+
+  @Override
   public long monotonicNanos() {
     return clock.applyAsLong(delegate.monotonicNanos());
   }
@@ -196,6 +201,11 @@ final class ScriptedPorts implements NodePorts {
   @Override
   public long logAllowance(long logBytes, int multiple) {
     return delegate.logAllowance(logBytes, multiple);
+  }
+
+  @Override
+  public int agendaVersion() {
+    return delegate.agendaVersion();
   }
 
   @Override

@@ -1,0 +1,185 @@
+package io.pekkoraft.machine;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * The time of day, the tokens and the timers of a replicated state. Unlike a timer of the byte API,
+ * each of these timers holds a command. This is a part of the {@link ProtocolState}.
+ */
+final class Agenda {
+  private static final Duration POSTPONEMENT = Duration.ofSeconds(1);
+
+  /** A timer that is due. */
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
+  record Due(String name, byte[] command) {}
+
+  private final AgreedTime time;
+  private final TimerTable byLogTime;
+  private final TimerTable byTimeOfDay;
+
+  /** The command of each timer in either table. */
+  private final Map<String, byte[]> commands = new LinkedHashMap<>();
+
+  private final SoftLimit timerLimit = new SoftLimit(TimerTable.MAX_TIMERS);
+  private final SoftLimit effectLimit = new SoftLimit(EffectTable.MAX_EFFECTS);
+  private final TableLimits noLimits = new TableLimits();
+  private long lastToken;
+
+  Agenda() {
+    this(new AgreedTime(), new TimerTable(), new TimerTable());
+  }
+
+  private Agenda(AgreedTime time, TimerTable byLogTime, TimerTable byTimeOfDay) {
+    this.time = time;
+    this.byLogTime = byLogTime;
+    this.byTimeOfDay = byTimeOfDay;
+    noLimits.lift();
+  }
+
+  /** Returns whether no entry has used the agenda. Each handler that can use it takes a token. */
+  boolean isNew() {
+    return !time.isSet() && lastToken == 0;
+  }
+
+  AgreedTime time() {
+    return time;
+  }
+
+  /** Returns the limits for the effects of handlers, which {@link #lackOfRoom} has admitted. */
+  TableLimits noLimits() {
+    return noLimits;
+  }
+
+  Instant now(long logTimeNanos) {
+    return Instant.ofEpochSecond(0, time.nanosAt(logTimeNanos));
+  }
+
+  /** A token is at least the time in microseconds, so tokens outgrow those that a restore lost. */
+  long nextToken(long logTimeNanos) {
+    lastToken = Math.max(lastToken + 1, time.nanosAt(logTimeNanos) / 1000);
+    return lastToken;
+  }
+
+  // --- timers
+
+  /** Called at each entry with a timestamp. */
+  void advance(long fromNanos, long logTimeNanos) {
+    time.logTimeAdvanced(logTimeNanos - fromNanos);
+    byLogTime.begin(logTimeNanos);
+  }
+
+  /** Returns the log time at which the next timer with a duration is due. */
+  long durationDueNanos() {
+    return byLogTime.dueNanos();
+  }
+
+  /** Returns the log time at which the next timer is due, or {@link SessionTable#NEVER}. */
+  long dueNanos() {
+    return byTimeOfDay.isEmpty()
+        ? byLogTime.dueNanos()
+        : Math.min(byLogTime.dueNanos(), time.logTimeOf(byTimeOfDay.dueNanos()));
+  }
+
+  /** Removes the timer that is due next. */
+  Due takeFirst() {
+    String name = (byLogTime.dueNanos() == dueNanos() ? byLogTime : byTimeOfDay).takeFirst();
+    return new Due(name, Objects.requireNonNull(commands.remove(name)));
+  }
+
+  void postpone(Due timer, long logTimeNanos) {
+    commands.put(timer.name(), timer.command());
+    byLogTime.start(timer.name(), POSTPONEMENT, logTimeNanos, noLimits);
+  }
+
+  private void cancel(String name) {
+    commands.remove(name);
+    byLogTime.cancel(name);
+    byTimeOfDay.cancel(name);
+  }
+
+  // --- what handlers ask for
+
+  String lackOfRoom(String commandClass, EffectTable effects) {
+    boolean lacksTimers = timerLimit.refuses(commandClass, commands.size());
+    boolean lacksEffects = effectLimit.refuses(commandClass, effects.size());
+    if (lacksTimers) {
+      return "%d timers are running, which is the limit: try again when some have fired or been cancelled"
+          .formatted(TimerTable.MAX_TIMERS);
+    }
+    return lacksEffects
+        ? "%d effects are waiting, which is the limit: try again when some are done, and see raft health for those that fail"
+            .formatted(EffectTable.MAX_EFFECTS)
+        : "";
+  }
+
+  /**
+   * @param hasTimestamp whether the log time is that of the present entry
+   * @param request adds an effect to the given table
+   */
+  void change(
+      String commandClass,
+      List<AgendaChange> changes,
+      long logTimeNanos,
+      boolean hasTimestamp,
+      EffectTable effects,
+      Consumer<byte[]> request) {
+    int timersBefore = commands.size();
+    int effectsBefore = effects.size();
+    for (AgendaChange change : changes) {
+      switch (change) {
+        case AgendaChange.StartTimer(String name, Duration after, byte[] command) -> {
+          cancel(name);
+          commands.put(name, command);
+          byLogTime.start(name, after, hasTimestamp ? logTimeNanos : TimerTable.UNKNOWN, noLimits);
+        }
+        case AgendaChange.StartTimerAt(String name, Instant at, byte[] command) -> {
+          cancel(name);
+          commands.put(name, command);
+          Duration after = now(logTimeNanos).until(at);
+          byTimeOfDay.start(name, after, time.nanosAt(logTimeNanos), noLimits);
+        }
+        case AgendaChange.CancelTimer(String name) -> cancel(name);
+        case AgendaChange.RequestEffect(byte[] effect) -> request.accept(effect);
+      }
+    }
+    timerLimit.applied(commandClass, timersBefore, commands.size());
+    effectLimit.applied(commandClass, effectsBefore, effects.size());
+  }
+
+  // --- snapshots
+
+  void write(DataOutputStream out) throws IOException {
+    time.write(out);
+    byLogTime.write(out);
+    byTimeOfDay.write(out);
+    out.writeInt(commands.size());
+    for (Map.Entry<String, byte[]> timer : commands.entrySet()) {
+      out.writeUTF(timer.getKey());
+      out.writeInt(timer.getValue().length);
+      out.write(timer.getValue());
+    }
+    timerLimit.write(out);
+    effectLimit.write(out);
+    out.writeLong(lastToken);
+  }
+
+  static Agenda read(DataInputStream in) throws IOException {
+    Agenda agenda = new Agenda(AgreedTime.read(in), TimerTable.read(in), TimerTable.read(in));
+    for (int count = in.readInt(); count > 0; count--) {
+      agenda.commands.put(in.readUTF(), in.readNBytes(in.readInt()));
+    }
+    agenda.timerLimit.read(in);
+    agenda.effectLimit.read(in);
+    agenda.lastToken = in.readLong();
+    return agenda;
+  }
+}
