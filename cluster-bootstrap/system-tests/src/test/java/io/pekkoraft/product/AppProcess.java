@@ -10,7 +10,6 @@ import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedInternals;
-import io.pekkoraft.replicated.ReplicatedValue;
 import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
@@ -145,14 +144,16 @@ final class AppProcess {
   }
 
   private ReplicatedValueRef<Long, Chain> startReplicated() {
-    ReplicatedValue<Long, Chain> definition = ReplicatedWorkload.definition(run);
-    PekkoRaft raft = PekkoRaft.get(system);
-    boolean isClient = node.kind == Node.Kind.CLIENT;
-    if (!ReplicatedWorkload.hasChangingQuery(run)) {
-      return isClient ? raft.connect(definition) : raft.start(definition);
+    Replicated<Chain> definition = ReplicatedWorkload.definition(run);
+    if (ReplicatedWorkload.hasChangingQuery(run)) {
+      definition = ReplicatedWorkload.withChangingQuery(run, definition);
     }
-    Replicated<Chain> faulty = ReplicatedWorkload.withChangingQuery(run, definition);
-    return ReplicatedInternals.valueRef(isClient ? raft.connect(faulty) : raft.start(faulty));
+    if (run.reminders.areUsed()) {
+      definition = run.reminders.addTo(definition);
+    }
+    PekkoRaft raft = PekkoRaft.get(system);
+    return ReplicatedInternals.valueRef(
+        node.kind == Node.Kind.CLIENT ? raft.connect(definition) : raft.start(definition));
   }
 
   ReplicatedValueRef<Long, Chain> replicated() {

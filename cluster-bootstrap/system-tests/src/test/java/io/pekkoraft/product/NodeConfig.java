@@ -42,7 +42,13 @@ final class NodeConfig {
 
   Config of(Node node) {
     return parsed.computeIfAbsent(
-        Chain.CONFIG + ofJournal(run.mix) + "pekko-raft {\n" + ofMix(run.mix) + ofNode(node) + "}",
+        Chain.CONFIG
+            + Reminders.CONFIG
+            + ofJournal(run.mix)
+            + "pekko-raft {\n"
+            + ofMix(run.mix)
+            + ofNode(node)
+            + "}",
         text -> ConfigFactory.parseString(text).withFallback(COMMON));
   }
 

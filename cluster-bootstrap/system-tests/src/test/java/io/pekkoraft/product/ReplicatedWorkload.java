@@ -6,7 +6,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedValue;
 import io.pekkoraft.replicated.ReplicatedValueRef;
-import io.pekkoraft.replicated.WithQuery;
+import io.pekkoraft.replicated.WithHandlers;
 import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.serialization.SerializationExtension;
 
 /**
@@ -37,6 +38,7 @@ final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";
   private static final String KEYED = "a typed command with a key";
   private static final String READ = "a typed read";
+  private static final String WAIT = "a wait for a typed change";
   private static final String CHANGING_QUERY = "a query that changes the state";
   private static final String UNWRITABLE = "no snapshot can be written";
   private static final String CHANGED_BY_SERIALIZER = "changed by serializing it, in Chain.marks";
@@ -94,17 +96,19 @@ final class ReplicatedWorkload implements Workload {
     return run.mix.stream("changing query").nextInt(3) == 0;
   }
 
-  static Replicated<Chain> withChangingQuery(Run run, ReplicatedValue<Long, Chain> definition) {
-    return new WithQuery<>(
+  static Replicated<Chain> withChangingQuery(Run run, Replicated<Chain> definition) {
+    return new WithHandlers<>(
         definition,
-        Chain.Mark.class,
-        (chain, mark) -> {
-          run.story.reached(Situation.QUERY_CHANGED_THE_STATE);
-          if (!chain.marks().addAll(List.of(2L, 1L))) { // a snapshot could hold these
-            chain.marks().clear();
-          }
-          return chain.hash();
-        });
+        handlers ->
+            handlers.onQuery(
+                Chain.Mark.class,
+                (chain, mark) -> {
+                  run.story.reached(Situation.QUERY_CHANGED_THE_STATE);
+                  if (!chain.marks().addAll(List.of(2L, 1L))) { // a snapshot could hold these
+                    chain.marks().clear();
+                  }
+                  return chain.hash();
+                }));
   }
 
   /** Returns false if this run has no such fault, or the node has no state. */
@@ -130,6 +134,11 @@ final class ReplicatedWorkload implements Workload {
     process.every(600, () -> askOnce(process, begin(), newCommand(), 1));
     process.every(250, () -> read(process));
     process.every(3_000, () -> askInVain(process));
+    if (run.reminders.areUsed()) {
+      run.reminders.start(process);
+      process.expect(Group.REPLICATED, WAIT);
+      process.every(900, () -> awaitChange(process));
+    }
     if (hasChangingQuery(run)) {
       process.every(2_000, () -> changeByQuery(process));
     }
@@ -162,11 +171,12 @@ final class ReplicatedWorkload implements Workload {
 
   @Override
   public List<String> missing(long since) {
-    return run.deployment.members().stream()
-        .filter(node -> spoils && node.process().isAlive())
-        .filter(node -> node.process().status(Group.REPLICATED).reason().contains(UNWRITABLE))
-        .map(node -> node + " still says that " + UNWRITABLE)
-        .toList();
+    Stream<String> unwritable =
+        run.deployment.members().stream()
+            .filter(node -> spoils && node.process().isAlive())
+            .filter(node -> node.process().status(Group.REPLICATED).reason().contains(UNWRITABLE))
+            .map(node -> node + " still says that " + UNWRITABLE);
+    return Stream.concat(unwritable, run.reminders.missing().stream()).toList();
   }
 
   /** The time, era and newest confirmed state at the start of a request. */
@@ -257,6 +267,24 @@ final class ReplicatedWorkload implements Workload {
                 !failure.mayBeDone(),
                 Invariant.TRUE_ANSWERS,
                 () -> "a read ended with " + failure));
+  }
+
+  /** Waits for a state after the newest that any process has seen. */
+  private void awaitChange(AppProcess process) {
+    Start start = begin();
+    long seen = start.seen().hash;
+    request(
+        process,
+        WAIT,
+        ref ->
+            ref.await(new Reminders.Hash(), hash -> hash != seen, ref.timeout())
+                .thenApply(Chain::of),
+        state -> seen(process, WAIT, start, state, start.seen().position + 1),
+        failure ->
+            run.require(
+                !failure.mayBeDone(),
+                Invariant.TRUE_ANSWERS,
+                () -> WAIT + " ended with " + failure));
   }
 
   private void changeByQuery(AppProcess process) {

@@ -29,6 +29,7 @@ final class Run {
   final Story story;
   final History history;
   final History replicatedHistory;
+  final Reminders reminders = new Reminders(this);
   final JournalHistory journal;
   final StateHistory states;
   final IdleGroups idle;

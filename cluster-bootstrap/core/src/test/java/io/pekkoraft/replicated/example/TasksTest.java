@@ -2,39 +2,82 @@ package io.pekkoraft.replicated.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.replicated.example.Tasks.Claim;
 import io.pekkoraft.replicated.example.Tasks.Complete;
+import io.pekkoraft.replicated.example.Tasks.CountOpen;
 import io.pekkoraft.replicated.example.Tasks.Enqueue;
 import io.pekkoraft.replicated.example.Tasks.Task;
 import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.junit.RaftTest;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
 /** The work queue that docs/replicated-state.md describes. */
 class TasksTest {
+  private final Map<String, String> mails = new HashMap<>();
+  private final Tasks definition =
+      new Tasks((text, key) -> {
+        mails.put(key, text);
+        return CompletableFuture.completedFuture(Done.done());
+      });
 
-  @RaftTest(replicated = Tasks.class, seeds = 2)
+  final RaftTestKit kit = RaftTestKit.replicating(definition);
+
+  @RaftTest(seeds = 2)
   void the_task_of_a_dead_worker_is_handed_out_again(Cluster cluster) {
-    cluster.ask("a", new Enqueue("mail"));
-    Task first = cluster.ask("a", new Claim(0)).orElseThrow();
+    cluster.ask("a", new Enqueue("report"));
+    Task first = cluster.ask("a", new Claim()).orElseThrow();
     cluster.crash("a");
 
-    assertThat(cluster.ask("b", new Claim(Tasks.CLAIM_MILLIS - 1))).isEmpty();
-    Task second = cluster.ask("b", new Claim(Tasks.CLAIM_MILLIS)).orElseThrow();
+    cluster.elapse(Tasks.CLAIM.minusSeconds(5));
+    assertThat(cluster.ask("b", new Claim())).isEmpty();
+    cluster.elapse(Duration.ofSeconds(15));
+    Task second = cluster.ask("b", new Claim()).orElseThrow();
 
-    assertThat(second.id()).isEqualTo("mail");
+    assertThat(second.token()).isGreaterThan(first.token());
     assertThat(cluster.ask("c", new Complete(first))).isFalse();
     assertThat(cluster.ask("b", new Complete(second))).isTrue();
-    assertThat(cluster.ask("b", new Claim(10 * Tasks.CLAIM_MILLIS))).isEmpty();
+    cluster.elapse(Tasks.CLAIM.plusSeconds(5));
+    assertThat(cluster.ask("b", new Claim())).isEmpty();
+    assertThat(mails.values())
+        .singleElement()
+        .asString()
+        .startsWith("report was done at 2026-01-01T00:01:");
   }
 
-  @RaftTest(replicated = Tasks.class, seeds = 2)
+  @RaftTest(seeds = 2)
+  void a_worker_waits_for_work(Cluster cluster) {
+    ReplicatedRef<Tasks.State> tasks = cluster.ref("c", definition);
+    // docs: begin watch
+    Source<Integer, NotUsed> counts = tasks.watch(new CountOpen());
+
+    CompletionStage<Integer> work =
+        tasks.await(new CountOpen(), open -> open > 0, Duration.ofHours(1));
+    // docs: end
+    assertThat(counts).isNotNull();
+    cluster.elapse(Duration.ofSeconds(25));
+    assertThat(work).isNotDone();
+
+    cluster.ask("a", new Enqueue("report"));
+    cluster.elapse(Duration.ofMillis(200));
+    assertThat(work).isCompletedWithValue(1);
+  }
+
+  @RaftTest(seeds = 2)
   void a_task_that_is_enqueued_repeatedly_with_one_idempotency_key_is_added_once(Cluster cluster) {
     for (String member : cluster.members()) {
-      var tasks = cluster.ref(member, new Tasks());
-      cluster.await(tasks.askOnce("mail", Duration.ofMinutes(10), new Enqueue("mail")));
+      var tasks = cluster.ref(member, definition);
+      cluster.await(tasks.askOnce("report", Duration.ofMinutes(10), new Enqueue("report")));
     }
 
-    assertThat(cluster.await(cluster.ref("a", new Tasks()).state()).open()).hasSize(1);
+    assertThat(cluster.read("a", new CountOpen())).isOne();
   }
 }
