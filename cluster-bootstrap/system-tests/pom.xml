@@ -310,6 +310,7 @@
                   <cloneClean>false</cloneClean>
                   <pomIncludes>
                     <pomInclude>carts/pom.xml</pomInclude>
+                    <pomInclude>scheduler/pom.xml</pomInclude>
                     <pomInclude>shaded-jar/pom.xml</pomInclude>
                     <pomInclude>spring-boot/pom.xml</pomInclude>
                   </pomIncludes>

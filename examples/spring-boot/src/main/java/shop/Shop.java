@@ -1,10 +1,9 @@
 package shop;
 
-import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.PekkoRaft;
-import java.nio.ByteBuffer;
-import java.time.Duration;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedValue;
+import io.pekkoraft.replicated.ReplicatedValueRef;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -18,6 +17,9 @@ import org.springframework.web.bind.annotation.RestController;
 /** Counts visitors, over HTTP. */
 @SpringBootApplication
 public class Shop {
+  static final ReplicatedValue<Long, Long> VISITORS =
+      Replicated.of("visitors", 0L, Long.class, (count, added) -> count + added);
+
   public static void main(String[] arguments) {
     SpringApplication.run(Shop.class, arguments);
   }
@@ -28,30 +30,23 @@ public class Shop {
   }
 
   /**
-   * Your code can call {@code start} and {@code propose} directly. This example uses the common
+   * Your code can call {@code start} and {@code ask} directly. This example uses the common
    * pool to show that they also work on a thread whose class loader does not see this jar.
    */
   @Bean
-  RaftGroup visitors(ActorSystem<Void> system) {
-    return CompletableFuture.supplyAsync(
-            () -> PekkoRaft.get(system).start("visitors", new Counter()))
-        .join();
+  ReplicatedValueRef<Long, Long> visitors(ActorSystem<Void> system) {
+    return CompletableFuture.supplyAsync(() -> PekkoRaft.get(system).start(VISITORS)).join();
   }
 
   @RestController
-  record Visitors(RaftGroup visitors) {
+  record Visitors(ReplicatedValueRef<Long, Long> visitors) {
     @PostMapping("/visitors")
     CompletableFuture<ResponseEntity<String>> count() {
-      return CompletableFuture.supplyAsync(
-              () -> visitors.propose(new byte[0], Duration.ofSeconds(20)))
-          .thenCompose(outcome -> outcome)
-          .thenApply(Visitors::answer);
-    }
-
-    private static ResponseEntity<String> answer(Outcome outcome) {
-      return outcome instanceof Outcome.Committed committed
-          ? ResponseEntity.ok("" + ByteBuffer.wrap(committed.result()).getLong())
-          : ResponseEntity.status(503).body(outcome.toString());
+      return CompletableFuture.supplyAsync(() -> visitors.ask(1L))
+          .thenCompose(reply -> reply)
+          .thenApply(count -> ResponseEntity.ok(count.toString()))
+          .exceptionally(
+              failure -> ResponseEntity.status(503).body(failure.getCause().getMessage()));
     }
   }
 }

@@ -43,7 +43,7 @@ public class Seats extends Replicated<Seats.State> {
         .onQuery(GetOwner.class, Seats::getOwner);
   }
 
-  private static Update<State, String> reserve(State state, Reserve command) {
+  static Update<State, String> reserve(State state, Reserve command) {
     if (command.customer().isBlank()) {
       return Update.refuse(Refusal.NO_CUSTOMER);
     }

@@ -134,6 +134,12 @@ public final class ClusterBenchmark {
         describeMachine();
         new Tenfold(options).run();
       }
+      case TIMERS -> {
+        describeMachine();
+        try (var members = new TimersAndWatches(directory, OUT)) {
+          members.run(size);
+        }
+      }
       case JGROUPS, POSTGRESQL, POSTGRESQL_UNSHARDED -> {
         describeMachine();
         OUT.println(options.delays().describe());

@@ -22,6 +22,7 @@ final class Options {
     STATE_MIB,
     KEYS,
     TENFOLD,
+    TIMERS,
     JGROUPS,
     POSTGRESQL,
     POSTGRESQL_UNSHARDED
@@ -114,6 +115,7 @@ final class Options {
       case "--state-mib" -> measure(Large.STATE_MIB, number(name, value, 256, 1 << 20));
       case "--keys" -> measure(Large.KEYS, number(name, value, 10, Integer.MAX_VALUE));
       case "--tenfold" -> measure(Large.TENFOLD, number(name, value, 100, 100_000));
+      case "--timers" -> measure(Large.TIMERS, number(name, value, 1000, 100_000));
       case "--jgroups" -> measure(Large.JGROUPS, number(name, value, 1, 1000));
       case "--postgresql" -> measure(Large.POSTGRESQL, number(name, value, 1, 1000));
       case "--postgresql-unsharded" ->

@@ -113,10 +113,10 @@ final class Reminders {
 
   void start(AppProcess process) {
     process.expect(Group.REPLICATED, REMIND);
-    process.every(700, () -> remind(process));
+    process.every(700, () -> ask(process));
   }
 
-  private void remind(AppProcess process) {
+  private void ask(AppProcess process) {
     long id = ++lastId;
     Era era = run.history.era();
     long began = run.now();
