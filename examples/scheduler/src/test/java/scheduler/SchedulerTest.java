@@ -27,7 +27,8 @@ class SchedulerTest {
       ApplicationTestKit.of(system -> jobs.put(system, Main.start(system, lines::add)));
 
   private void ask(ApplicationCluster cluster, Command<Done> command) {
-    cluster.await("a reply", LIMIT, cluster.on("a", system -> jobs.get(system).ask(command)));
+    var reply = cluster.on("a", system -> jobs.get(system).ask(command));
+    cluster.await("a reply", LIMIT, reply);
   }
 
   @ApplicationTest(seeds = 2)
