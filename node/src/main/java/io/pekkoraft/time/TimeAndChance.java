@@ -1,6 +1,11 @@
 package io.pekkoraft.time;
 
 import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -79,6 +84,12 @@ public final class TimeAndChance extends Setup {
    */
   public long timeOfDayMicros() {
     return timeOfDayMicros.getAsLong();
+  }
+
+  /** Returns the wall clock as a {@link Clock} in UTC. */
+  public Clock clock() {
+    InstantSource source = () -> Instant.EPOCH.plus(timeOfDayMicros(), ChronoUnit.MICROS);
+    return source.withZone(ZoneOffset.UTC);
   }
 
   public RandomGenerator random() {

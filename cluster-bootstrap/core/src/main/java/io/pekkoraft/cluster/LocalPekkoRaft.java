@@ -100,6 +100,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       List<Function<ServiceContext, SystemService>> factories,
       OwnAddress address,
       @Nullable DataDirectory data) {
+    super(TimeAndChance.of(system).clock());
     this.data = data;
     this.awaited =
         data == null ? null : new AwaitedGroups(data.groups(), system.settings().config());

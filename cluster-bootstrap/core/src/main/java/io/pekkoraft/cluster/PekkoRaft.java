@@ -10,6 +10,7 @@ import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.replicated.ReplicatedValue;
 import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.session.Session;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -49,8 +50,11 @@ import org.apache.pekko.annotation.InternalApi;
 @StableApi
 @DoNotInherit
 public abstract class PekkoRaft implements Extension {
+  private final Clock clock;
 
-  PekkoRaft() {}
+  PekkoRaft(Clock clock) {
+    this.clock = clock;
+  }
 
   /** The id of the extension, for {@code pekko.actor.typed.extensions}. */
   public static final class Id extends ExtensionId<PekkoRaft> {
@@ -90,6 +94,16 @@ public abstract class PekkoRaft implements Extension {
    * }</pre>
    */
   public abstract boolean isMember();
+
+  /**
+   * Returns this process's time of day, in UTC. That is the system's clock in production, and a
+   * virtual clock in the test kit, where a test can skew it. It may jump, and differs between
+   * processes. A handler of a replicated state must use {@link
+   * io.pekkoraft.replicated.HandlerContext#now} instead.
+   */
+  public final Clock clock() {
+    return clock;
+  }
 
   /**
    * Starts this process's member of a group. If the group does not exist yet, the member forms it

@@ -6,7 +6,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -55,7 +54,8 @@ public final class CertificateExpiry {
    */
   public static CertificateExpiry watch(
       ActorSystem<?> system, String use, String remedy, Source source) {
-    CertificateExpiry expiry = new CertificateExpiry(use, remedy, source, clockOf(system));
+    CertificateExpiry expiry =
+        new CertificateExpiry(use, remedy, source, TimeAndChance.of(system).clock());
     expiry.check();
     var unused =
         system
@@ -68,11 +68,6 @@ public final class CertificateExpiry {
                     .dispatchers()
                     .lookup(DispatcherSelector.fromConfig("pekko-raft.blocking-dispatcher")));
     return expiry;
-  }
-
-  static InstantSource clockOf(ActorSystem<?> system) {
-    TimeAndChance time = TimeAndChance.of(system);
-    return () -> Instant.EPOCH.plus(time.timeOfDayMicros(), ChronoUnit.MICROS);
   }
 
   /** Seconds until the certificate expires: negative afterwards, and NaN if it is unknown. */

@@ -1,6 +1,7 @@
 package io.pekkoraft.transport.tls;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ public final class KeyStores implements Extension {
               List.of(
                   Path.of(config.getString("key-store")), Path.of(config.getString("trust-store"))),
               () -> new ConfigSSLEngineProvider(system),
-              CertificateExpiry.clockOf(Adapter.toTyped(system)));
+              TimeAndChance.of(Adapter.toTyped(system)).clock());
       var unused =
           system
               .scheduler()
