@@ -1,5 +1,7 @@
 package io.pekkoraft.testkit.engine;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -77,5 +79,10 @@ public final class SimulatedClock {
 
   public double rate() {
     return rate;
+  }
+
+  /** Returns the true time of day at a virtual time. */
+  public static Instant timeOfDay(long virtualNanos) {
+    return Instant.EPOCH.plus(BEGINNING_MICROS + virtualNanos / 1000, ChronoUnit.MICROS);
   }
 }
