@@ -1,5 +1,7 @@
 package io.pekkoraft.transport;
 
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -31,4 +33,13 @@ public interface SimulationHooks {
 
   /** Returns a number that chooses among equally good hosts. Production uses 0. */
   int hostChoice();
+
+  /**
+   * Tells the test that this process may host a singleton.
+   *
+   * @param token returns the token of the instance in this process, unless there is none or it is
+   *     paused
+   * @param handOver begins to move that instance to another process
+   */
+  void mayHost(String singleton, Supplier<OptionalLong> token, Runnable handOver);
 }

@@ -3,11 +3,13 @@ package io.pekkoraft.testkit;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.testkit.client.Requests;
+import io.pekkoraft.testkit.engine.SimulatedClock;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.fault.Recovery;
 import io.pekkoraft.testkit.search.Story;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -38,6 +40,11 @@ abstract class ClusterTime extends ClusterInspection {
   /** Returns the virtual time since the start. */
   public Duration now() {
     return Duration.ofNanos(simulation.nowNanos());
+  }
+
+  /** Returns the virtual time of day, which begins with the year 2026 in UTC. */
+  public Instant timeOfDay() {
+    return SimulatedClock.timeOfDay(simulation.nowNanos());
   }
 
   /**

@@ -9,6 +9,7 @@ import io.pekkoraft.coordination.actor.Coordination;
 import io.pekkoraft.persistence.wal.DefaultJournalCheck;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.SimulationHooks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -212,6 +213,10 @@ public final class RaftSingleton implements Extension {
       offer.run();
     }
     ShutdownForwarding.register(system, name, host, counters);
+    SimulationHooks simulation = SimulationHooks.of(system);
+    if (simulation != null) {
+      simulation.mayHost(name, counters::actingToken, () -> host.tell(new SingletonHost.Move()));
+    }
   }
 
   /**

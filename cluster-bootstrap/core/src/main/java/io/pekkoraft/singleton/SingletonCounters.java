@@ -83,6 +83,11 @@ final class SingletonCounters {
     return token.isPresent();
   }
 
+  /** Returns the token of the instance in this process, unless there is none or it is paused. */
+  OptionalLong actingToken() {
+    return kept == null ? token : OptionalLong.empty();
+  }
+
   void actsAt(@Nullable String path) {
     absentSinceNanos = nanoTime.getAsLong();
     actingAt = Optional.ofNullable(path);

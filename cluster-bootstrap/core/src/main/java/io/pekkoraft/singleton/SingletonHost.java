@@ -56,12 +56,20 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   /** The instance is blocked in its stop, and the singleton is to move without waiting for it. */
   record Abandoned(long token) implements Command {}
 
+  /** A test asks for a handover to another process. */
+  record Move() implements Command {}
+
   private record GiveUp(long token) implements Command {}
+
+  private record OfferAgain() implements Command {}
 
   private static final long NONE = 0;
 
   /** The least time for which a token is kept, because the next one may be refused too. */
   private static final Duration KEEP_REFUSED = Duration.ofSeconds(10);
+
+  /** The time that other processes get to take the singleton after a {@link Move}. */
+  private static final Duration STAND_ASIDE = Duration.ofSeconds(1);
 
   private final RaftSingletonActor<M> singleton;
   private final String sessionName;
@@ -87,6 +95,9 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
 
   /** True while the offer is withdrawn, because an abandoned instance has not stopped. */
   private boolean isWithdrawn;
+
+  /** True while the offer is withdrawn for a {@link Move}. */
+  private boolean standsAside;
 
   /** A token that was assigned while the instance of an older, lost token is still stopping. */
   private long nextToken = NONE;
@@ -138,6 +149,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         .onMessage(Refused.class, refused -> onRefused(refused.token()))
         .onMessage(GiveUp.class, giveUp -> onGiveUp(giveUp.token()))
         .onMessage(Abandoned.class, abandoned -> onAbandoned(abandoned.token()))
+        .onMessage(Move.class, move -> onMove())
+        .onMessage(OfferAgain.class, again -> onOfferAgain())
         .onMessage(ShutdownEnds.class, ends -> tellTenure(Tenure.Command.STOP_OVERDUE))
         .onSignal(PostStop.class, stopped -> onEnd())
         .build();
@@ -308,6 +321,27 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     return this;
   }
 
+  /** Withdraws the offer, as a shutdown does. The session then asks for the handover. */
+  private Behavior<Command> onMove() {
+    if (running && !handingOver && !isLost) {
+      standsAside = true;
+      session.withdraw(sessionName);
+    }
+    return this;
+  }
+
+  private Behavior<Command> onOfferAgain() {
+    standsAside = false;
+    offerUnlessWithdrawn();
+    return this;
+  }
+
+  private void offerUnlessWithdrawn() {
+    if (!isWithdrawn && !standsAside) {
+      session.offer(sessionName, callbacks);
+    }
+  }
+
   private Behavior<Command> tellTenure(Object command) {
     if (tenure != null) {
       tenure.tell(command);
@@ -327,7 +361,10 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       local.counters().hosts(OptionalLong.empty());
       if (isWithdrawn) {
         isWithdrawn = false;
-        session.offer(sessionName, callbacks);
+        offerUnlessWithdrawn();
+      }
+      if (standsAside) {
+        timers.startSingleTimer(new OfferAgain(), STAND_ASIDE);
       }
       if (handingOver) {
         session.released(sessionName, ended);

@@ -82,7 +82,7 @@ class SingletonSwarmTest {
         SEEDS, seconds, steps, steps / seconds, tenures, issued, refused, faults);
     if (SEEDS >= 20) {
       assertThat(tenures).isGreaterThan(3 * SEEDS / 2);
-      assertThat(faults).as("every kind of fault has occurred").hasSize(12);
+      assertThat(faults).as("every kind of fault has occurred").hasSize(13);
       assertThat(refused).isPositive();
     }
   }

@@ -133,6 +133,29 @@ class StrictOrdersTest {
   }
 
   @Test
+  void holds_add_up_in_the_search_and_in_its_summary() {
+    String summary =
+        search(
+            kit -> kit,
+            (application, cluster) -> {
+              cluster.hold(Write.class);
+              application.tell(cluster, "a", new Note("first kind"));
+              application.tell(cluster, "b", new Write("second kind"));
+              cluster.on(
+                  "c",
+                  system -> {
+                    var local = system.systemActorOf(application.reader(), "mine", Props.empty());
+                    local.tell(new Note("local"));
+                    local.tell(new Write("local"));
+                    return local;
+                  });
+            });
+    assertThat(summary)
+        .startsWith("passed in 2 orders; there may be more")
+        .endsWith("Note to /system/mine in c, Write to /system/mine in c.");
+  }
+
+  @Test
   void a_lenient_kit_tries_the_same_orders() {
     assertThat(search(ApplicationTestKit::lenient, StrictOrdersTest::oneNoteEach))
         .isEqualTo("passed in all 6 orders");

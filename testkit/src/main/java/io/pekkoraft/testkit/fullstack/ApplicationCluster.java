@@ -6,18 +6,22 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.Orders;
+import io.pekkoraft.testkit.engine.SimulatedClock;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import io.pekkoraft.testkit.fullstack.process.MissedMessages;
 import io.pekkoraft.testkit.fullstack.process.ProcessErrors;
+import io.pekkoraft.testkit.fullstack.process.SingletonHosts;
 import io.pekkoraft.testkit.search.Choices;
 import io.pekkoraft.testkit.search.OrderDelivery;
 import io.pekkoraft.testkit.search.Story;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -54,6 +59,9 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /** How long a search waits for a proxy. That is enough for the first start of a singleton. */
   private static final Duration PROXY_LIMIT = Duration.ofSeconds(5);
+
+  /** How long a test waits for an instance. That is enough for a predecessor that does not stop. */
+  private static final Duration INSTANCE_LIMIT = Duration.ofMinutes(2);
 
   private final VirtualWorld world;
   private final Config config;
@@ -300,6 +308,54 @@ public final class ApplicationCluster implements AutoCloseable {
     }
   }
 
+  // --- singletons
+
+  /**
+   * Returns the process that runs a singleton. If none does, or the instance or its process is
+   * paused, this method lets virtual time pass until an instance runs. So do not call it in the
+   * condition of {@link #always}.
+   *
+   * @throws AssertionError if no instance runs within two minutes of virtual time
+   */
+  public String hostOf(String singleton) {
+    return awaitInstance(singleton, "an instance", Long.MIN_VALUE).process();
+  }
+
+  /**
+   * Moves a singleton in an orderly way, as the shutdown of its {@linkplain #hostOf host} would,
+   * but that process keeps running. The instance gets its stop message, and virtual time passes
+   * until the next instance has started.
+   *
+   * @return the new host. That is the old one only if no other process has taken the singleton a
+   *     second after the instance has stopped
+   * @throws AssertionError if no new instance runs within two minutes of virtual time
+   */
+  public String handOver(String singleton) {
+    SingletonHosts.Instance old = awaitInstance(singleton, "an instance", Long.MIN_VALUE);
+    step("hand over " + singleton);
+    old.handOver().run();
+    return awaitInstance(singleton, "the next instance", old.token()).process();
+  }
+
+  private SingletonHosts.Instance awaitInstance(String singleton, String which, long olderToken) {
+    SingletonHosts hosts = world.singletons();
+    Supplier<Optional<SingletonHosts.Instance>> wanted =
+        () -> hosts.instanceOf(singleton).filter(instance -> instance.token() > olderToken);
+    Optional<SingletonHosts.Instance> found = wanted.get();
+    if (found.isEmpty()) {
+      choices.checkTime();
+      var unused = world.await(() -> wanted.get().isPresent(), INSTANCE_LIMIT);
+      found = wanted.get();
+      elapse(Duration.ZERO); // the instance runs its setup
+    }
+    return found.orElseThrow(() ->
+        world.failure(
+            Story.waitedInVain(which + " of " + singleton, INSTANCE_LIMIT)
+                + " The application's singletons are "
+                + hosts.names()
+                + "."));
+  }
+
   // --- the network
 
   /** Drops all messages from one process to another. The opposite direction still works. */
@@ -367,13 +423,12 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /**
    * Keeps back messages of this class, until {@link Network#holdNothing} is called. They wait in
-   * {@link Network#held} until they are released. Each call replaces the earlier choice of which
-   * messages to hold. The kit also holds a message to a singleton that runs in the sender's own
-   * process.
+   * {@link Network#held} until they are released. The classes of earlier calls stay held. The kit
+   * also holds a message to a singleton that runs in the sender's own process.
    */
   public void hold(Class<?> kind) {
     world.network().missed().lookFor(kind);
-    world.network().hold(kind.getSimpleName(), carries(kind));
+    world.network().holdAlso(kind.getSimpleName(), carries(kind));
   }
 
   /**
@@ -432,6 +487,24 @@ public final class ApplicationCluster implements AutoCloseable {
   /** Returns the virtual time since the start. */
   public Duration now() {
     return Duration.ofNanos(world.nowNanos());
+  }
+
+  /**
+   * Returns the true time of day, which begins with the year 2026 in UTC. {@code PekkoRaft.clock()}
+   * shows it in each process, unless the test has called {@link #skew}.
+   */
+  public Instant timeOfDay() {
+    return SimulatedClock.timeOfDay(world.nowNanos());
+  }
+
+  /**
+   * Sets by how much a machine's time of day is ahead of {@link #timeOfDay}, or behind it if {@code
+   * error} is negative. That lasts until the next call, also through restarts and {@link #calm}.
+   * Timeouts and Pekko's timers do not depend on the time of day.
+   */
+  public void skew(String name, Duration error) {
+    step("skew the clock of " + name + " by " + Story.seconds(error.toNanos()));
+    machine(name).setTimeOfDayError(error);
   }
 
   /**
@@ -513,8 +586,9 @@ public final class ApplicationCluster implements AutoCloseable {
 
   /**
    * Injects random faults while {@code duration} of virtual time passes: cuts, partitions, pauses,
-   * crashes, power losses, and lost and late messages. The seed determines the faults. When the
-   * method returns, all faults have ended and all processes are running.
+   * crashes, power losses, {@linkplain #handOver handovers} of singletons, and lost and late
+   * messages. The seed determines the faults. When the method returns, all faults have ended and
+   * all processes are running.
    *
    * <p>If the duration is at least a minute and the seed is an even number, the faults begin with
    * long outages: one process after the other is cut off or paused for 15 s.

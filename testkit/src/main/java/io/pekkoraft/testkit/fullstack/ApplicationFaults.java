@@ -1,12 +1,15 @@
 package io.pekkoraft.testkit.fullstack;
 
+import io.pekkoraft.testkit.fullstack.process.SingletonHosts;
 import io.pekkoraft.testkit.search.FaultPeriod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,8 @@ final class ApplicationFaults {
   private static final String CRASH = "crash";
   private static final String LOSE_POWER = "lose-power";
   private static final String TERMINATE = "terminate";
+  private static final String HANDOVER = "handover";
+  private static final String SINGLETON = "singleton";
 
   /**
    * A test can plan faults as lines of text, in which a verb such as "isolate" names the fault.
@@ -48,6 +53,11 @@ final class ApplicationFaults {
   private final Map<String, Fault> kinds = new TreeMap<>();
   private final Map<String, Integer> counts = new TreeMap<>();
   private final Map<String, ActorSystem> terminated = new TreeMap<>();
+  private final SingletonHosts singletons;
+
+  /** The singletons that the steps have named. */
+  private final Set<String> named = new TreeSet<>();
+
   private boolean on;
   private boolean atRandom;
 
@@ -55,6 +65,7 @@ final class ApplicationFaults {
     this.cluster = cluster;
     this.random = random;
     this.duration = duration;
+    this.singletons = cluster.world().singletons();
     this.period = new FaultPeriod(cluster.choices(), duration, cluster.world()::schedule);
     defineVerbs();
     kinds.put("cut off", this::isolate);
@@ -82,6 +93,12 @@ final class ApplicationFaults {
     period.define(CRASH, 1, onMachine(Machine::kill), start);
     period.define(LOSE_POWER, 1, onMachine(Machine::losePower), start);
     period.define(TERMINATE, 1, onMachine(this::beginTermination), start);
+    // The step names the singleton and not its host, so that it means the same with every seed.
+    period.define(
+        HANDOVER,
+        0,
+        (names, step) -> beginHandOver(step.value(SINGLETON)),
+        FaultPeriod.Effect.NONE);
     period.define(
         "network",
         0,
@@ -113,6 +130,11 @@ final class ApplicationFaults {
     }
     cluster.elapse(duration);
     end();
+    if (steps != null && !singletons.names().containsAll(named)) {
+      throw new IllegalArgumentException(
+          "the steps hand over %s, but the application's singletons are %s"
+              .formatted(named, singletons.names()));
+    }
     period
         .played()
         .forEach((verb, count) ->
@@ -150,6 +172,9 @@ final class ApplicationFaults {
   private void next() {
     if (!on) {
       return;
+    }
+    if (!singletons.names().isEmpty()) {
+      kinds.putIfAbsent(HANDOVER, anyProcess -> handOver(any(singletons.names())));
     }
     List<String> names = new ArrayList<>(kinds.keySet());
     String kind = names.get(random.nextInt(names.size()));
@@ -260,6 +285,19 @@ final class ApplicationFaults {
       terminated.put(machine.name(), machine.system().classicSystem());
       machine.beginTermination(() -> startAfterTermination(machine.name()));
     }
+  }
+
+  private boolean handOver(String singleton) {
+    if (singletons.instanceOf(singleton).isEmpty()) {
+      return false;
+    }
+    period.begin(HANDOVER, SINGLETON + "=" + singleton);
+    return true;
+  }
+
+  private void beginHandOver(String singleton) {
+    named.add(singleton);
+    singletons.instanceOf(singleton).ifPresent(instance -> instance.handOver().run());
   }
 
   /** Restarts all processes at about the same time, either gracefully or by crashing them. */

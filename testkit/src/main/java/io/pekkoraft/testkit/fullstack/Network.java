@@ -184,16 +184,17 @@ public final class Network {
 
   /**
    * Keeps back the matching messages from now on. They wait in {@link #held()} until they are
-   * released or dropped. Each call replaces the predicate of the previous call.
+   * released or dropped. Each call ends all earlier holds, also those of {@link
+   * ApplicationCluster#hold}.
    */
   public void hold(Predicate<Flight> which) {
-    missed.stop();
-    hold("the selected messages", which);
+    holdNothing();
+    holdAlso("the selected messages", which);
   }
 
-  void hold(String description, Predicate<Flight> which) {
+  void holdAlso(String description, Predicate<Flight> which) {
     world.story().step("hold " + description);
-    holding = which;
+    holding = holding.or(which);
   }
 
   /** Stops keeping back new messages. Messages that are already held stay held. */
@@ -543,7 +544,14 @@ public final class Network {
       }
       boot.serializer().deliver(flight.parcel(), message);
     } catch (Exception notReadable) {
-      failUnlessExpected("a received message cannot be deserialized: " + flight, notReadable);
+      failUnlessExpected(
+          """
+          a received message cannot be deserialized: %s
+          %s
+          Check that the serializer of %s can read what it writes, in every process.\
+          """
+              .formatted(flight, notReadable, flight.content().getClass().getName()),
+          notReadable);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.pekkoraft.testkit.Picture;
 import io.pekkoraft.testkit.engine.Pictures;
 import io.pekkoraft.testkit.fullstack.process.Injection;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
+import io.pekkoraft.testkit.fullstack.process.SingletonHosts;
 import io.pekkoraft.testkit.fullstack.process.UserRequests;
 import io.pekkoraft.testkit.fullstack.process.VirtualConfigurations;
 import io.pekkoraft.testkit.fullstack.process.VirtualTime;
@@ -59,6 +60,7 @@ public final class VirtualWorld {
   private final Oversights oversights = new Oversights(story, this::errorOfApplication);
   private final List<Runnable> checks = new ArrayList<>();
   private final List<AssertionError> problems = new ArrayList<>();
+  private final SingletonHosts singletons = new SingletonHosts();
   private boolean hasThrown;
   private WorldListener listener = WorldListener.NONE;
   private Function<Machine, @Nullable DurableLog> disks = machine -> null;
@@ -127,6 +129,11 @@ public final class VirtualWorld {
   @InternalApi
   public Story story() {
     return story;
+  }
+
+  @InternalApi
+  public SingletonHosts singletons() {
+    return singletons;
   }
 
   @InternalApi

@@ -89,12 +89,26 @@ class ApplicationClusterTest {
     assertThat(cluster.names()).allMatch(cluster::isRunning);
   }
 
-  private static void tell(ApplicationCluster cluster, String message) {
+  @Test
+  void an_unreadable_message_is_reported_with_the_reason_and_a_remedy() {
+    ApplicationCluster cluster =
+        ApplicationTestKit.of(system -> {})
+            .config("a", "pekko.actor.allow-java-serialization = on")
+            .start();
+    tell(cluster, Duration.ZERO);
+    assertThatThrownBy(() -> cluster.elapse(SECOND))
+        .hasMessageContainingAll(
+            "cannot be deserialized: a -> b  Duration",
+            "allow-java-serialization",
+            "serializer of java.time.Duration");
+  }
+
+  private static void tell(ApplicationCluster cluster, Object message) {
     String path = cluster.machine("b").address() + "/system/ear";
     cluster.on(
         "a",
         system -> {
-          ActorRefResolver.get(system).<String>resolveActorRef(path).tell(message);
+          ActorRefResolver.get(system).resolveActorRef(path).tell(message);
           return true;
         });
   }

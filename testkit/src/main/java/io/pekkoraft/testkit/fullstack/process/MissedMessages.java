@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.fullstack.process;
 import io.pekkoraft.testkit.fullstack.Machine;
 import java.lang.reflect.Field;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,29 +30,31 @@ public final class MissedMessages {
   private final IdentityHashMap<Object, String> missed = new IdentityHashMap<>();
   private final Set<Object> held = Collections.newSetFromMap(new IdentityHashMap<>());
   private final Set<Object> inProxies = Collections.newSetFromMap(new IdentityHashMap<>());
-  private @Nullable Class<?> kind;
+  private final Set<Class<?>> kinds = new HashSet<>();
 
   /** Takes the names of the messages that come too late for a search, once that has ended. */
   private @Nullable Consumer<String> late;
 
-  /** Starts to look for messages of this class, and forgets the earlier ones. */
-  public void lookFor(Class<?> heldKind) {
-    stop();
-    kind = heldKind;
-    missed.clear();
-    held.clear();
+  /** Looks for messages of this class too. It forgets the messages of holds that have ended. */
+  public void lookFor(Class<?> kind) {
+    if (kinds.isEmpty() || late != null) {
+      stop();
+      missed.clear();
+      held.clear();
+    }
+    kinds.add(kind);
   }
 
   /** Stops looking. The messages that were missed so far are kept. */
   public void stop() {
-    kind = null;
+    kinds.clear();
     late = null;
     inProxies.clear();
   }
 
   /** Notes a message that the test holds, or the copy of it that has arrived. */
   public void wasHeld(Object message) {
-    if (kind != null) {
+    if (!kinds.isEmpty()) {
       Object content = content(message);
       held.add(content);
       missed.remove(content);
@@ -91,7 +94,7 @@ public final class MissedMessages {
 
   /** Notes a message that enters a mailbox. */
   void enters(Machine machine, ActorRef actor, Envelope envelope) {
-    if (kind != null) {
+    if (!kinds.isEmpty()) {
       arrives(envelope.message(), actor.path().toStringWithoutAddress() + " in " + machine.name());
       watchAsk(envelope.sender(), machine);
       Object message = content(envelope.message());
@@ -118,7 +121,7 @@ public final class MissedMessages {
 
   private boolean arrives(Object message, String recipient) {
     Object content = content(message);
-    if (kind == null || !kind.isInstance(content) || held.contains(content)) {
+    if (kinds.stream().noneMatch(kind -> kind.isInstance(content)) || held.contains(content)) {
       return false;
     }
     String name = content.getClass().getSimpleName();
@@ -143,7 +146,7 @@ public final class MissedMessages {
       inner = success.value();
     } else if (message instanceof StatusReply<?> reply
         && reply.isSuccess()
-        && !StatusReply.class.equals(kind)) {
+        && !kinds.contains(StatusReply.class)) {
       inner = reply.getValue();
     }
     return inner == null ? message : content(inner);

@@ -2,6 +2,8 @@ package io.pekkoraft.testkit.fullstack.process;
 
 import io.pekkoraft.testkit.fullstack.VirtualWorld;
 import io.pekkoraft.transport.SimulationHooks;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -82,6 +84,11 @@ public final class SimulatedRefProvider extends LocalActorRefProvider implements
   public int hostChoice() {
     VirtualWorld world = boot.machine().world();
     return world.oversights().isOn() ? (int) world.seed() : 0;
+  }
+
+  @Override
+  public void mayHost(String singleton, Supplier<OptionalLong> token, Runnable handOver) {
+    boot.machine().world().singletons().add(singleton, boot, token, handOver);
   }
 
   private boolean isHere(Address other) {
