@@ -131,12 +131,14 @@ public final class OrderDelivery {
       call = choices.call(".run(", () -> taken);
     }
     List<ScriptStep> given = script == null ? choices.given(call) : ScriptStep.parseAll(script);
+    List<ScriptStep> left = List.of();
     if (given == null) {
       search(choices.orders());
     } else {
-      replay(given);
+      left = replay(given);
     }
     endHolds.run();
+    left.forEach(this::skip);
     return List.copyOf(described);
   }
 
@@ -185,17 +187,39 @@ public final class OrderDelivery {
    * in their original order. To shrink a failure, the kit replays subsets of the failed order's
    * steps. Each subset expands in this way to a complete order that the search could have chosen. A
    * correct program passes with that order, so shrinking cannot cause a false failure.
+   *
+   * @return the steps that were never possible
    */
-  private void replay(List<ScriptStep> given) {
+  private List<ScriptStep> replay(List<ScriptStep> given) {
     List<ScriptStep> waiting = new ArrayList<>(given);
     for (List<String> rest = possible(DELIVER); !rest.isEmpty(); rest = possible(DELIVER)) {
       if (!takeFirstPossible(waiting)) {
         perform(rest.get(0));
       }
     }
-    if (!waiting.isEmpty()) {
-      throw waiting.get(0).invalid("was never possible; the steps were " + done);
+    return waiting;
+  }
+
+  /**
+   * Skips a step that was never possible. A corrected program may send fewer messages, and another
+   * seed may keep a message within one process. But a step that could match in no run is refused,
+   * because a regression test with a misspelled or outdated name would test nothing.
+   */
+  private void skip(ScriptStep step) {
+    List<String> words = choices.byName(step).words();
+    boolean couldMatch =
+        List.of(DELIVER, COPY, LOSE).contains(step.verb())
+            && words.size() > 1
+            && choices.members().containsAll(ScriptStep.ends(words.get(1)))
+            && Stream.concat(names.values().stream(), choices.oversights().unordered().stream())
+                .anyMatch(message -> message.startsWith(words.get(0) + " "));
+    if (!couldMatch) {
+      throw step.invalid(
+          "was never possible; the steps were "
+              + done
+              + ". Correct its names, or remove it if the program no longer sends that message");
     }
+    choices.oversights().note("the step \"" + step + "\" found no held message, and was skipped");
   }
 
   /**
@@ -224,8 +248,8 @@ public final class OrderDelivery {
 
   /**
    * Returns the step itself if it is possible. Otherwise returns a possible step that differs only
-   * in the sender or only in the receiver, because another seed may have placed the leader or a
-   * singleton in another process. The result is null if no such step is possible.
+   * in the receiver, only in the sender, or in both, because another seed may have placed the
+   * leader or a singleton in another process. The result is null if no such step is possible.
    */
   private @Nullable String closest(ScriptStep step) {
     List<String> possible =
@@ -235,8 +259,8 @@ public final class OrderDelivery {
             ? step.toString()
             : COMMANDS.matcher(step.toString()).replaceAll("");
     String member = "(" + String.join("|", choices.members()) + ")\\b";
-    for (String ignored :
-        List.of("$", ScriptStep.ARROW + member, " " + member + ScriptStep.ARROW)) {
+    String sender = " " + member + ScriptStep.ARROW;
+    for (String ignored : List.of("$", ScriptStep.ARROW + member, sender, sender + member)) {
       for (String candidate : possible) {
         if (candidate.replaceFirst(ignored, "*").equals(wanted.replaceFirst(ignored, "*"))) {
           return candidate;
