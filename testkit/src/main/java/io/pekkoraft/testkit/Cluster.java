@@ -291,13 +291,14 @@ public final class Cluster extends ClusterMembers {
    * thread. For an actor, create a handle with {@link Replicated#ref} and {@link #group}.
    *
    * @param definition gives the handle its type. Its class and name must match those of the
-   *     definition that the member runs
+   *     definition that the member runs. The handle has the versions that the member runs
    * @throws IllegalStateException if the member runs another definition, or none
    */
   @SuppressWarnings("unchecked") // both definitions have the same class
   public <S> ReplicatedRef<S> ref(String member, Replicated<S> definition) {
-    Replicated<?> running = replicated(member).definition();
-    if (running.getClass() != definition.getClass() || !running.name().equals(definition.name())) {
+    Replicated<?> running = ReplicatedInternals.declared(replicated(member).definition());
+    if (running.getClass() != ReplicatedInternals.declared(definition).getClass()
+        || !running.name().equals(definition.name())) {
       throw new IllegalStateException(
           "%s runs '%s', a %s"
               .formatted(
@@ -326,7 +327,8 @@ public final class Cluster extends ClusterMembers {
   /**
    * Restarts a member with another definition of its replicated state, as in a rolling upgrade or
    * its rollback. Its later starts use that definition too, and so do {@link #ask}, {@link #read}
-   * and {@link #ref} for this member. A handle that you already have keeps its definition.
+   * and {@link #ref} for this member. A handle that you already have keeps its definition. {@link
+   * Replicated#upToVersion} gives the definition of an earlier release.
    *
    * @throws IllegalArgumentException if the definition has another name, or lacks a serializer
    * @throws IllegalStateException if this cluster runs no replicated state
@@ -348,8 +350,12 @@ public final class Cluster extends ClusterMembers {
               .formatted(former.definition().name(), definition.name()));
     }
     ReplicatedClients next = new ReplicatedClients(definition, system);
-    var unused = next.newStateMachine(); // reports a missing serializer before the member is down
-    step("give " + member + " another definition, a " + definition.getClass().getName());
+    // This also reports a missing serializer before the member is down.
+    int version = next.newStateMachine().newestVersion();
+    step(
+        "give %s another definition, up to version %d of %s"
+            .formatted(
+                member, version, ReplicatedInternals.declared(definition).getClass().getName()));
     restart(member, next::newStateMachine);
     simulation.workload().describeOthersBy(next.commandsInWords());
     upgraded.put(member, next);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientVerbs {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   static final int BYTES = 16;
+  private static final int MAX_BYTES = 64 << 20;
 
   private final ScenarioNames names;
   private final MemberArguments members;
@@ -111,7 +112,7 @@ final class ClientVerbs {
       return BYTES;
     }
     Words at = words.copy();
-    int bytes = (int) words.number("how many bytes");
+    int bytes = (int) words.numberUpTo(MAX_BYTES, "how many bytes");
     if (bytes < Long.BYTES) {
       throw at.error("8 bytes or more, because each command begins with an 8-byte number");
     }

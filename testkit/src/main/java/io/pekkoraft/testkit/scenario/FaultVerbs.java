@@ -1,5 +1,7 @@
 package io.pekkoraft.testkit.scenario;
 
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.testkit.Cluster;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +21,11 @@ final class FaultVerbs {
 
   private final MemberArguments members;
 
-  FaultVerbs(MemberArguments members) {
+  /** The application's replicated state, or null for the built-in state machine. */
+  private final @Nullable Replicated<?> definition;
+
+  FaultVerbs(MemberArguments members, @Nullable Replicated<?> definition) {
+    this.definition = definition;
     this.members = members;
   }
 
@@ -150,8 +156,12 @@ final class FaultVerbs {
     words.expect("upgrade");
     Function<Run, List<String>> some = members.some(words);
     words.expect("to");
-    int version = Math.toIntExact(words.number("a version"));
-    return run -> some.apply(run).forEach(name -> run.stage.upgrade(name, version));
+    int version = (int) words.numberUpTo(Integer.MAX_VALUE, "a version");
+    if (definition == null) {
+      return run -> some.apply(run).forEach(name -> run.stage.upgrade(name, version));
+    }
+    Replicated<?> release = ReplicatedInternals.declared(definition).upToVersion(version);
+    return run -> some.apply(run).forEach(name -> run.stage.cluster().restartWith(name, release));
   }
 
   private Step clock(Words words) {

@@ -219,7 +219,10 @@ public final class Scenario {
         step.run(run);
       } catch (ScenarioFailure e) {
         throw e;
-      } catch (AssertionError | IllegalStateException | IllegalArgumentException e) {
+      } catch (AssertionError
+          | IllegalStateException
+          | IllegalArgumentException
+          | ArithmeticException e) {
         throw new ScenarioFailure(file + ":" + number + ": " + line.strip(), e);
       }
     };

@@ -117,7 +117,10 @@ public final class ScenarioTests {
           name(path), path.toUri(), tests(path, kit, testClass));
     }
     String replay =
-        BuildTool.command(testClass, null, "-D" + ONLY + "='" + path.getFileName() + "'");
+        BuildTool.command(
+            testClass,
+            null,
+            "-D" + ONLY + "=" + BuildTool.quoted(String.valueOf(path.getFileName())));
     return DynamicTest.dynamicTest(
         name(path), path.toUri(), () -> ScenarioRunner.check(path, kit, replay));
   }

@@ -27,18 +27,13 @@ final class StateVerbs {
 
   StateVerbs(
       Replicated<?> definition, ScenarioNames names, MemberArguments members, ClientVerbs clients) {
-    this.definition = definition;
+    this.definition = ReplicatedInternals.declared(definition);
     this.names = names;
     this.members = members;
     this.clients = clients;
   }
 
   @Nullable Step read(Words words) {
-    if (words.nextIs("upgrade")) {
-      throw new IllegalArgumentException(
-          "'upgrade' works only with the built-in state; test an upgrade in Java, with"
-              + " Cluster.restart");
-    }
     if (words.skip("read")) {
       return query(words);
     }

@@ -19,7 +19,7 @@ final class Verbs {
     MessagePattern pattern = new MessagePattern(members);
     Numbers numbers = new Numbers(names, members, pattern);
     Conditions conditions = new Conditions(names, members, numbers);
-    this.faults = new FaultVerbs(members);
+    this.faults = new FaultVerbs(members, definition);
     this.messages = new MessageVerbs(members, numbers, pattern);
     this.clients = new ClientVerbs(names, members, numbers);
     this.checks = new CheckVerbs(names, members, numbers, conditions);

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,12 @@ final class Words {
               "\\p{L}[\\p{L}0-9_]*(?:[.-][\\p{L}0-9_]+)*",
               "\"(?:[^\"\\\\]|\\\\.)*+\""));
   private static final Pattern DURATION = Pattern.compile("(\\d+)(ms|s)");
+
+  /** The limit of a line, so that no nested condition, sum or value overflows the stack. */
+  private static final int MAX_WORDS = 2_000;
+
+  /** The limit of a duration, so that the virtual time can still count it in nanoseconds. */
+  private static final long MAX_SECONDS = 1_000_000_000;
 
   private final String file;
   private final int line;
@@ -49,6 +56,10 @@ final class Words {
             "a word, a number or a duration such as 300ms, or a \"text\" in straight double quotes",
             text.substring(at));
       }
+    }
+    if (words.size() > MAX_WORDS) {
+      throw new ScenarioSyntaxException(
+          file, line, "at most " + MAX_WORDS + " words and signs", String.valueOf(words.size()));
     }
   }
 
@@ -143,10 +154,21 @@ final class Words {
   }
 
   long number(String what) {
+    return numberUpTo(Long.MAX_VALUE, what);
+  }
+
+  long numberUpTo(long max, String what) {
     if (!nextIsNumber()) {
       throw error(what);
     }
+    if (exceeds(peek(), max)) {
+      throw error(what + ", at most " + max);
+    }
     return Long.parseLong(words.get(next++));
+  }
+
+  private static boolean exceeds(String digits, long max) {
+    return new BigInteger(digits).compareTo(BigInteger.valueOf(max)) > 0;
   }
 
   /** Consumes a text in double quotes, and translates the Java escape sequences in it. */
@@ -174,9 +196,13 @@ final class Words {
     if (!matcher.matches()) {
       throw error("a duration such as 300ms or 10s");
     }
+    boolean inSeconds = matcher.group(2).equals("s");
+    if (exceeds(matcher.group(1), inSeconds ? MAX_SECONDS : MAX_SECONDS * 1000)) {
+      throw error("a duration of at most " + MAX_SECONDS + "s");
+    }
     next++;
     long amount = Long.parseLong(matcher.group(1));
-    return matcher.group(2).equals("s") ? Duration.ofSeconds(amount) : Duration.ofMillis(amount);
+    return inSeconds ? Duration.ofSeconds(amount) : Duration.ofMillis(amount);
   }
 
   /** Returns the error for a line that is well-formed but has an invalid value. */

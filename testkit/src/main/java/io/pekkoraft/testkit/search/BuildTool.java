@@ -78,7 +78,8 @@ public final class BuildTool {
     return Files.exists(directory.resolve(file));
   }
 
-  private static String quoted(String word) {
+  /** Quotes a word for a shell. */
+  public static String quoted(String word) {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,10 @@ class ScenarioTest {
         "elapse 1s now | the end of the line",
         "end | a 'repeat' before 'end'",
         "repeat 2 | 'end'",
+        "repeat 99999999999999999999 | how many times, at most 9223372036854775807",
+        "elapse 1000000000000s | a duration of at most 1000000000s",
+        "propose at a of 2000000000 bytes | how many bytes, at most 67108864",
+        "upgrade a to 4294967297 | a version, at most 2147483647",
         "settings speed 3 | a setting, one of [heartbeat-interval",
         "commit Book(1) at a | need ScenarioTests.in(folder, kit)",
         "expect term(a) ~ 3 | a word, a number or a duration",
@@ -70,6 +75,27 @@ class ScenarioTest {
     Files.writeString(
         file, first + String.join(end, "formed", "let\u00a0L = leader", "> L is a", ""));
     ScenarioRunner.check(file);
+  }
+
+  @Test
+  void a_line_is_refused_before_its_nesting_overflows_the_stack() {
+    assertThat(play("expect " + "not ".repeat(1_997) + "leader").failure()).isNull();
+    assertThatThrownBy(() -> play("expect " + "not ".repeat(20_000) + "leader"))
+        .hasMessage("a.scenario:1: expected at most 2000 words and signs, found 20002");
+  }
+
+  @Test
+  void a_value_that_overflows_in_a_step_is_reported_with_its_line() {
+    assertThat(play("slow disk of a 1000000000s").failure()).hasMessageContaining("a.scenario:1: ");
+  }
+
+  @Test
+  void the_command_that_repeats_a_scenario_quotes_its_name(@TempDir Path folder)
+      throws IOException {
+    Files.writeString(folder.resolve("leader's-crash.scenario"), "expect leader");
+    DynamicTest test = (DynamicTest) ScenarioTests.in(folder).toList().getFirst();
+    assertThatThrownBy(test.getExecutable()::execute)
+        .hasMessageContaining("only='leader'\\''s-crash.scenario'");
   }
 
   @Test

@@ -69,6 +69,14 @@ class SeatsScenariosTest {
         "crash c; commit x = -5 at b 3 times; expect x replied -30");
   }
 
+  @Test
+  void a_scenario_upgrades_the_members_from_an_earlier_version() throws Throwable {
+    play(
+        new SeatsUpgradeTest.SeatsWithCancel().upToVersion(1),
+        "commit Book(\"ann\") at a; upgrade a b to 2; formed; expect version(a) = 1;"
+            + " upgrade c to 2; commit x = Cancel(\"ann\") at c; expect x replied 0");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -81,7 +89,7 @@ class SeatsScenariosTest {
         "commit at a | a.scenario:4: expected a command of 'seats'",
         "commit Taken() at a | a.scenario:4: Taken is not a value of type Book",
         "read r at a; await shown(r) > 0 | only with the built-in state",
-        "upgrade a to 2 | only with the built-in state"
+        "upgrade a to 2 | a.scenario:4: the definition has the versions 1 to 1"
       })
   void a_failure_says_what_is_wrong(String steps, String why) {
     assertThatThrownBy(() -> play(new Seats(), steps)).hasMessageContaining(why);
