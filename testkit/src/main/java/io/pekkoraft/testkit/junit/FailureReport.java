@@ -26,7 +26,7 @@ import org.opentest4j.MultipleFailuresError;
  */
 final class FailureReport {
   private static final int MESSAGE_LINES = 8;
-  private static final int WIDTH = 200;
+  private static final int WIDTH = 600;
 
   /** Matches library classes, such as assertions, that throw on behalf of their callers. */
   private static final Pattern LIBRARY =
@@ -87,9 +87,7 @@ final class FailureReport {
     linesOfTest(failure).stream().findFirst().ifPresent(line -> text.append(", at ").append(line));
     text.append(":\n");
     for (String line : expectation(failure)) {
-      text.append("  ")
-          .append(line.length() > WIDTH ? line.substring(0, WIDTH) + "..." : line)
-          .append('\n');
+      text.append("  ").append(shortened(line)).append('\n');
     }
     text.append(run.story()).append(advice).append("replay: ").append(replay());
     if (picture != null) {
@@ -119,6 +117,13 @@ final class FailureReport {
       lines.add(MESSAGE_LINES / 2, "...");
     }
     return lines;
+  }
+
+  /** Shortens a long line in the middle, because an error ends with its remedy. */
+  static String shortened(String line) {
+    return line.length() <= WIDTH
+        ? line
+        : line.substring(0, WIDTH / 2) + " ... " + line.substring(line.length() - WIDTH / 2);
   }
 
   /** Joins the lines of a list, because AssertJ gives each element a line of its own. */

@@ -5,13 +5,16 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of a {@link Story}. A test may send thousands, so only the most telling are kept:
- * the last ones, and those around a fault, above all if they have not succeeded.
+ * the last ones, and those around a fault, above all if they have not succeeded. The classes of the
+ * replies share the places evenly, so that a poll does not push out all other requests.
  */
 final class RequestLines {
   private static final int KEPT = 32;
@@ -28,6 +31,12 @@ final class RequestLines {
     boolean hasSucceeded() {
       Object result = outcome.get();
       return result != null && !(result instanceof Throwable);
+    }
+
+    /** Returns the class of the reply. The text must not be read while the run goes on. */
+    Class<?> kind() {
+      Object result = outcome.get();
+      return result == null ? Void.class : result.getClass();
     }
 
     String text() {
@@ -76,9 +85,20 @@ final class RequestLines {
     List<Request> kept = new ArrayList<>(requests.subList(split, requests.size()));
     near.stream().filter(one -> !one.hasSucceeded()).limit((count - last) / 2).forEach(kept::add);
     near.removeAll(kept);
-    kept.addAll(near.subList(0, count - kept.size()));
+    kept.addAll(inTurns(near).subList(0, count - kept.size()));
     kept.sort(Comparator.comparingLong(Request::position));
     return kept;
+  }
+
+  /** Returns the first request of each kind, then the second of each kind, and so on. */
+  private static List<Request> inTurns(List<Request> requests) {
+    record Turn(int number, Request request) {}
+    Map<Class<?>, Integer> counts = new HashMap<>();
+    List<Turn> turns = new ArrayList<>();
+    for (Request request : requests) {
+      turns.add(new Turn(counts.merge(request.kind(), 1, Integer::sum), request));
+    }
+    return turns.stream().sorted(Comparator.comparingInt(Turn::number)).map(Turn::request).toList();
   }
 
   /**
