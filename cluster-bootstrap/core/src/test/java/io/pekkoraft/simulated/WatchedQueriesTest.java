@@ -46,6 +46,7 @@ final class WatchedQueriesTest {
                     .watch(new Count())
                     .runForeach(counts::add, alarms.cluster.system(process)));
     alarms.cluster.await("the first answer", AlarmProcesses.LIMIT, () -> !counts.isEmpty());
+    alarms.cluster.elapse(SECOND); // until the watch only waits
     return end;
   }
 
