@@ -4,6 +4,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.replicated.Replicated;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,16 @@ import org.jspecify.annotations.Nullable;
  * @param additions says what the recording lacks; empty if it is complete
  */
 public record BuildVerdict(List<Incompatibility> findings, String text, List<String> additions) {
+  /** An addition: examples have been added at the end of the list. */
+  static final String NEW_EXAMPLES = "the new examples";
+
+  /** An addition: the list of examples has changed in another way. */
+  static final String OTHER_EXAMPLES = "the present examples";
+
+  /**
+   * An addition: a type has changed, or this kit sees more of it than the one that wrote the file.
+   */
+  static final String TYPES = "the present types";
 
   /**
    * @param recorded the text of the file, or null if there is none yet
@@ -56,7 +67,7 @@ public record BuildVerdict(List<Incompatibility> findings, String text, List<Str
     if (recorded != null) {
       findings.addAll(changes(build, newest, recorded));
     }
-    findings.addAll(build.missingExamples(runs));
+    findings.addAll(build.missingExamples(recorded));
     if (findings.stream().anyMatch(finding -> finding.waiver() == null)) {
       return new BuildVerdict(findings, "", List.of());
     }
@@ -76,22 +87,44 @@ public record BuildVerdict(List<Incompatibility> findings, String text, List<Str
         RecordedRun run = build.run(version, examples);
         if (!isNew && run.startsWith(runs.get(end - 1))) {
           runs.set(end - 1, run);
+          additions.add(NEW_EXAMPLES);
         } else {
           runs.add(end, run);
+          additions.add(isNew ? "version " + version : OTHER_EXAMPLES);
         }
-        additions.add(isNew ? "version " + version : "the present examples");
       }
     }
-    List<StoredType> types = build.types(runs);
+    List<StoredType> types = build.types(runs, Format.PRESENT);
+    Map<String, Incompatibility> unseen = build.unseen(types);
+    // The first format has no accepted names, which is no reason to fail an unchanged program.
+    boolean isUnchangedSinceFirstFormat =
+        recorded != null
+            && recorded.format() == Format.FIRST
+            && additions.isEmpty()
+            && StoredType.areAlike(recorded.types(), build.types(runs, Format.FIRST));
+    if (recorded != null && !StoredType.areAlike(recorded.types(), types)) {
+      additions.add(TYPES);
+    }
+    unseen.forEach((name, finding) -> {
+      if (!isUnchangedSinceFirstFormat
+          && (recorded == null || !recorded.unchecked().contains(name))) {
+        findings.add(finding);
+        additions.add(TYPES);
+      }
+    });
     List<RecordedRun> upgrades =
         build.upgrades(recorded == null ? List.of() : recorded.upgrades(), newest);
-    String now = RecordingText.write(new RecordedBuild(build.group(), types, runs, upgrades));
-    if (recorded != null
-        && !now.equals(
-            RecordingText.write(
-                new RecordedBuild(build.group(), recorded.types(), runs, upgrades)))) {
-      additions.add("the present types");
-    }
+    String now =
+        RecordingText.write(
+            new RecordedBuild(
+                Format.PRESENT,
+                build.group(),
+                build.contextVersion(),
+                unseen.keySet(),
+                types,
+                runs,
+                upgrades),
+            build);
     return new BuildVerdict(findings, now, additions.stream().distinct().toList());
   }
 

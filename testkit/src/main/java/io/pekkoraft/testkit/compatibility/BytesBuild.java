@@ -8,14 +8,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A state machine of the byte API, whose values are the same only if their bytes are. */
 record BytesBuild(Supplier<? extends StateMachine> machines, List<byte[]> commands)
     implements CheckedBuild {
 
-  private static RecordedValue value(byte[] bytes) {
-    return RecordedValue.of(BytesText.of(bytes), bytes);
+  @Override
+  public String text(RecordedValue value) {
+    return BytesText.of(value.bytes()).strip();
   }
 
   @Override
@@ -32,7 +35,7 @@ record BytesBuild(Supplier<? extends StateMachine> machines, List<byte[]> comman
   @Override
   public List<RecordedValue> examples(int version) {
     List<RecordedValue> examples =
-        new ArrayList<>(commands.stream().map(BytesBuild::value).toList());
+        new ArrayList<>(commands.stream().map(RecordedValue::of).toList());
     if (version < newMachine().newestVersion()) {
       for (int at = firstFailure(version, examples);
           at >= 0;
@@ -62,7 +65,7 @@ record BytesBuild(Supplier<? extends StateMachine> machines, List<byte[]> comman
 
   @Override
   public RecordedValue reply(byte[] result) {
-    return value(result);
+    return RecordedValue.of(result);
   }
 
   @Override
@@ -73,7 +76,7 @@ record BytesBuild(Supplier<? extends StateMachine> machines, List<byte[]> comman
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return value(out.toByteArray());
+    return RecordedValue.of(out.toByteArray());
   }
 
   @Override
@@ -90,12 +93,17 @@ record BytesBuild(Supplier<? extends StateMachine> machines, List<byte[]> comman
 
   @Override
   public boolean areSame(RecordedValue one, RecordedValue other) {
-    return one.hasBytesOf(other);
+    return one.equals(other);
   }
 
   @Override
-  public List<StoredType> types(List<RecordedRun> runs) {
+  public List<StoredType> types(List<RecordedRun> runs, Format format) {
     return List.of();
+  }
+
+  @Override
+  public Map<String, Incompatibility> unseen(List<StoredType> types) {
+    return Map.of();
   }
 
   @Override
@@ -108,7 +116,7 @@ record BytesBuild(Supplier<? extends StateMachine> machines, List<byte[]> comman
       } catch (RuntimeException reportedByHistoryCheck) {
         break;
       }
-      if (!now.hasBytesOf(state)) {
+      if (!now.equals(state)) {
         return List.of(
             Incompatibility.of(
                     "A snapshot of version %d is written differently.%s"
@@ -125,7 +133,7 @@ record BytesBuild(Supplier<? extends StateMachine> machines, List<byte[]> comman
   }
 
   @Override
-  public List<Incompatibility> missingExamples(List<RecordedRun> earlier) {
+  public List<Incompatibility> missingExamples(@Nullable RecordedBuild recorded) {
     return List.of();
   }
 

@@ -2,14 +2,18 @@ package io.pekkoraft.testkit.compatibility;
 
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.machine.ProtocolState;
+import io.pekkoraft.machine.UsesAgenda;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
 import io.pekkoraft.testkit.workload.StandaloneLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The code under test: a replicated state, or a state machine of the byte API. */
-interface CheckedBuild {
+interface CheckedBuild extends ValueText {
 
   String group();
 
@@ -25,8 +29,8 @@ interface CheckedBuild {
 
   RecordedValue state(StateMachine machine);
 
-  /** Loads a state as from a snapshot, and writes it again. */
-  RecordedValue reloaded(int version, RecordedValue state);
+  /** Loads a state, an effect or a timer's command as from a snapshot, and writes it again. */
+  RecordedValue reloaded(int version, RecordedValue value);
 
   /** Returns whether two values are the same, apart from the order of their sets and maps. */
   boolean areSame(RecordedValue one, RecordedValue other);
@@ -35,16 +39,41 @@ interface CheckedBuild {
     return one.digest().equals(other.digest()) && areSame(one.reply(), other.reply());
   }
 
+  /** Returns the position of the first request in which two lists differ, or -1. */
+  default int firstDifferentRequest(List<Request> one, List<Request> other) {
+    int shared = Math.min(one.size(), other.size());
+    for (int i = 0; i < shared; i++) {
+      Request request = one.get(i);
+      Request otherRequest = other.get(i);
+      if (!request.line().equals(otherRequest.line())
+          || !areSame(request.value(), otherRequest.value())) {
+        return i;
+      }
+    }
+    return one.size() == other.size() ? -1 : shared;
+  }
+
+  /** Has a machine report its timers and effects. The byte API records none of them. */
+  default void reportRequests(StateMachine machine, Consumer<Request> listener) {}
+
+  /** Returns the first version in which a handler takes a context. */
+  default int contextVersion() {
+    return newMachine() instanceof UsesAgenda user ? user.agendaVersion() : UsesAgenda.NEVER;
+  }
+
   /** Returns the types of the definition, and those that the runs contain. */
-  List<StoredType> types(List<RecordedRun> runs);
+  List<StoredType> types(List<RecordedRun> runs, Format format);
+
+  /** Returns the places that the check cannot see into, by the names that accept them. */
+  Map<String, Incompatibility> unseen(List<StoredType> types);
 
   /**
    * Returns what this build can write, but the recorded one cannot read or does not treat alike.
    */
   List<Incompatibility> unreadableFor(RecordedBuild recorded);
 
-  /** Names the classes of commands that neither the examples nor the earlier runs have. */
-  List<Incompatibility> missingExamples(List<RecordedRun> earlier);
+  /** Names the classes of commands that neither the examples nor the recording have. */
+  List<Incompatibility> missingExamples(@Nullable RecordedBuild recorded);
 
   /** Tells the user how to change what a command does. */
   String howToChangeBehavior(int nextVersion);
@@ -57,11 +86,13 @@ interface CheckedBuild {
     private final CheckedBuild build;
     private final StateMachine machine;
     private final ProtocolState protocol = new ProtocolState();
+    private final List<Request> reported = new ArrayList<>();
     private int applied;
 
     Replay(CheckedBuild build, int version) {
       this.build = build;
       machine = build.newMachine();
+      build.reportRequests(machine, reported::add);
       for (int earlier = 2; earlier < version; earlier++) { // a group leaves out no version
         machine.useVersion(earlier);
       }
@@ -84,12 +115,24 @@ interface CheckedBuild {
     }
 
     Step apply(RecordedValue command) {
-      byte[] result = StandaloneLog.apply(protocol, machine, applied++, build.inLog(command));
+      List<Request> requests = new ArrayList<>();
+      Consumer<String> fired =
+          timer -> {
+            if (machine instanceof UsesAgenda) {
+              requests.add(Request.firing(timer).earlier());
+              reported.forEach(request -> requests.add(request.earlier()));
+              reported.clear();
+            }
+          };
+      byte[] result =
+          StandaloneLog.apply(protocol, machine, applied++, build.inLog(command), fired);
+      requests.addAll(reported);
+      reported.clear();
       String digest =
           machine instanceof VaryingResults varying
               ? "%016x".formatted(varying.digestOf(result))
               : "";
-      return new Step(command, build.reply(result), digest, state());
+      return new Step(command, build.reply(result), digest, state(), requests);
     }
   }
 

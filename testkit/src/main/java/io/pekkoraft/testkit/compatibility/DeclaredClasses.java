@@ -2,32 +2,57 @@ package io.pekkoraft.testkit.compatibility;
 
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedInternals;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Finds the classes that a definition declares, also those that no example reaches. */
 final class DeclaredClasses {
 
-  private DeclaredClasses() {}
+  private final Format format;
+
+  DeclaredClasses(Format format) {
+    this.format = format;
+  }
 
   static Class<?> of(Object value) {
     return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
   }
 
   /** Replaces a sealed type with its cases. An open interface stands for itself. */
-  static Stream<Class<?>> leaves(Class<?> type) {
-    if (!type.isSealed() || type.isEnum()) {
+  Stream<Class<?>> leaves(Class<?> type) {
+    List<Class<?>> cases = casesOf(type);
+    if (cases.isEmpty()) {
       return Stream.of(type);
     }
     return Stream.concat(
-        isConcrete(type) ? Stream.of(type) : Stream.empty(),
-        Stream.of(type.getPermittedSubclasses()).flatMap(DeclaredClasses::leaves));
+        isConcrete(type) ? Stream.of(type) : Stream.empty(), cases.stream().flatMap(this::leaves));
   }
 
-  static Stream<Class<?>> concrete(Class<?> type) {
+  private List<Class<?>> casesOf(Class<?> type) {
+    if (type.isSealed() && !type.isEnum()) {
+      return List.of(type.getPermittedSubclasses());
+    }
+    return format == Format.FIRST ? List.of() : ScalaTypes.casesOf(type);
+  }
+
+  static boolean isOfLibrary(Class<?> type) {
+    return Stream.of("java.", "scala.", "org.apache.pekko.").anyMatch(type.getName()::startsWith);
+  }
+
+  /** Returns whether a class belongs to a library, and holds no type of the application. */
+  static boolean isPlainValue(Class<?> type) {
+    return type == byte[].class
+        || type == ActorRef.class
+        || (isOfLibrary(type) && type.getTypeParameters().length == 0);
+  }
+
+  Stream<Class<?>> concrete(Class<?> type) {
     return leaves(type).filter(DeclaredClasses::isConcrete);
   }
 
@@ -35,12 +60,13 @@ final class DeclaredClasses {
     return type.isEnum() || type.isArray() || !Modifier.isAbstract(type.getModifiers());
   }
 
-  static Stream<Class<?>> repliesOf(Class<?> command) {
-    return arguments(command, Command.class).flatMap(DeclaredClasses::concrete);
+  Stream<Class<?>> repliesOf(Class<?> command) {
+    return arguments(command, Command.class).flatMap(this::concrete);
   }
 
-  static Stream<Class<?>> statesOf(Replicated<?> definition) {
-    return arguments(definition.getClass(), Replicated.class).flatMap(DeclaredClasses::concrete);
+  Stream<Class<?>> statesOf(Replicated<?> definition) {
+    return arguments(ReplicatedInternals.declared(definition).getClass(), Replicated.class)
+        .flatMap(this::concrete);
   }
 
   /** Returns the classes that a type gives as the first type argument to a generic supertype. */

@@ -6,7 +6,6 @@ import io.pekkoraft.testkit.compatibility.StoredType.Role;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -38,23 +37,44 @@ final class ForwardCheck {
 
   /** Findings may share a name. All are returned, because the user accepts them together. */
   List<Incompatibility> findings() {
-    List<StoredType> types = build.types(recorded.runs());
+    List<StoredType> types = build.types(recorded.runs(), recorded.format());
+    checkContext();
     types.forEach(this::checkType);
     RecordedRun last = recorded.lastRun();
-    Stream.concat(last.commands().stream(), last.states().stream()).forEach(this::checkBytes);
+    Stream.of(last.commands(), last.states(), last.requested())
+        .flatMap(List::stream)
+        .forEach(this::checkBytes);
     checkOrder(last);
     checkClasses(types);
     return findings.stream().distinct().toList();
   }
 
-  private static Optional<StoredType> find(List<StoredType> types, Role role, String className) {
-    return types.stream()
-        .filter(type -> type.role() == role && type.className().equals(className))
-        .findFirst();
+  /** The library switches on the time of day for a whole version, with entries of its own. */
+  private void checkContext() {
+    int now = Math.min(build.contextVersion(), version + 1);
+    int before = Math.min(recorded.contextVersion(), version + 1);
+    if (now < before) {
+      findings.add(
+          Incompatibility.of(
+              "A handler of version %d takes a context, and the file has that version without one."
+                  .formatted(now),
+              "The leader would put the time of day into the log, and a member with an earlier"
+                  + " release of the library would stop at that entry.",
+              "Leave the handler as it was, and add the one with a context after fromVersion(%d)."
+                  .formatted(version + 1)));
+    } else if (now > before) {
+      findings.add(
+          Incompatibility.of(
+              "No handler of version %d takes a context, and in the file one does."
+                  .formatted(before),
+              "A leader with this build would not put the time of day into the log, which the old"
+                  + " members use.",
+              "Keep the handler's third parameter, even if it is unused."));
+    }
   }
 
   private void checkType(StoredType now) {
-    StoredType before = find(recorded.types(), now.role(), now.className()).orElse(null);
+    StoredType before = recorded.find(now.role(), now.className()).orElse(null);
     if (before != null) {
       boolean hasNext = build.newMachine().newestVersion() > version;
       ShapeComparison comparison = new ShapeComparison(before, now, version + 1, hasNext);
@@ -76,23 +96,36 @@ final class ForwardCheck {
                        + " classes that exist. The command then waits until all members have it.")
                       .formatted(version + 1))
               .safeIf(READ_OR_UNUSED, now.simpleName()));
+    } else if (now.role() == Role.EFFECT && now.since() <= version) {
+      findings.add(
+          Incompatibility.of(
+                  "The effect %s is new or renamed, but has a handler in version %d."
+                      .formatted(now.className(), now.since()),
+                  "In a rolling upgrade, an old leader could not carry out such an effect.",
+                  "Add its handler after fromVersion(%d), and keep the classes that exist."
+                      .formatted(version + 1))
+              .safeIf(READ_OR_UNUSED, now.simpleName()));
     }
   }
 
-  /** A sealed or open type of states or replies can gain and lose whole classes. */
+  /** A sealed or open type of states, replies or effects can gain and lose whole classes. */
   private void checkClasses(List<StoredType> present) {
-    for (Role role : List.of(Role.STATE, Role.REPLY)) {
+    for (Role role : List.of(Role.STATE, Role.REPLY, Role.EFFECT)) {
       written(role)
           .map(value -> DeclaredClasses.of(value).getName())
-          .filter(name -> find(recorded.types(), role, name).isEmpty())
+          .filter(name -> recorded.find(role, name).isEmpty())
           .forEach(name -> findings.add(writtenTooEarly(role, name, StoredType.simpleName(name))));
     }
     for (StoredType type : recorded.types()) {
-      if (type.role() == Role.STATE && find(present, Role.STATE, type.className()).isEmpty()) {
+      boolean isInSnapshots = type.role() == Role.STATE || type.role() == Role.EFFECT;
+      if (isInSnapshots && StoredType.find(present, type.role(), type.className()).isEmpty()) {
         findings.add(
             Incompatibility.of(
-                    "The state %s is gone or renamed.".formatted(type.className()),
-                    "A member with this build could not start from a snapshot that has it.",
+                    "The %s %s is gone or renamed.".formatted(type.role().word(), type.className()),
+                    type.role() == Role.STATE
+                        ? "A member with this build could not start from a snapshot that has it."
+                        : "A leader with this build could not carry out such an effect that still"
+                            + " waits.",
                     build.howToStayReadable())
                 .safeIf(
                     "this build can still read it, or no snapshot or backup has it",
@@ -111,12 +144,19 @@ final class ForwardCheck {
     }
   }
 
-  /** Returns the states or the replies that the recorded version makes of the present examples. */
+  /**
+   * Returns the states, replies or effects that the recorded version makes of the present examples.
+   */
   private Stream<Object> written(Role role) {
     try {
+      RecordedRun run = build.run(version, build.examples(version));
       return values.contents(
-          build.run(version, build.examples(version)).steps().stream()
-              .map(role == Role.STATE ? Step::state : Step::reply));
+          switch (role) {
+            case COMMAND -> run.commands().stream();
+            case EFFECT -> run.effects().stream();
+            case STATE -> run.steps().stream().map(Step::state);
+            case REPLY -> run.replies().stream();
+          });
     } catch (Exception e) { // HistoryCheck reports it, or the recording of these examples
       return Stream.empty();
     }
@@ -124,8 +164,8 @@ final class ForwardCheck {
 
   private Incompatibility writtenTooEarly(Role role, String what, String name) {
     return Incompatibility.of(
-            "Version %d writes a %s with %s, which the file does not have."
-                .formatted(version, role.word(), what),
+            "Version %d writes %s with %s, which the file does not have."
+                .formatted(version, role.withArticle(), what),
             "In a rolling upgrade, old members would compute something else, and old code may be"
                 + " unable to read it.",
             "Use it only in handlers that come after fromVersion(%d).".formatted(version + 1))
@@ -174,11 +214,12 @@ final class ForwardCheck {
     for (int i = 0; i < whole.size(); i++) {
       Step step = withField.get(i);
       if (!build.haveSameReply(step, withoutField.get(i))
+          || build.firstDifferentRequest(step.requests(), withoutField.get(i).requests()) >= 0
           || !values.areSame(step.state(), withoutField.get(i).state())) {
         findings.add(
             Incompatibility.of(
                     "Version %d uses the new field %s. Without it, the command %s has another result."
-                        .formatted(version, field.name(), step.command().text()),
+                        .formatted(version, field.name(), values.text(step.command())),
                     "In a rolling upgrade, old members would drop the field and differ from the new"
                         + " ones.",
                     "Use the field only in a handler after fromVersion(%d), and do not store it before."
@@ -201,7 +242,7 @@ final class ForwardCheck {
         findings.add(
             Incompatibility.of(
                     "%s has its elements in another order.\n    recorded: %s\n    now:      %s"
-                        .formatted(name, stored.text(), values.write(state).text()),
+                        .formatted(name, values.text(stored), values.text(values.write(state))),
                     "In a rolling upgrade, old and new members would differ. A restart would"
                         + " reorder elements that are confirmed.",
                     "Keep the order, and reorder only in a handler after fromVersion(%d)."
@@ -232,7 +273,7 @@ final class ForwardCheck {
     findings.add(
         Incompatibility.of(
                 "%s is written with another serializer, manifest or format.\n    recorded: %s\n    now:      %s"
-                    .formatted(name, stored.text(), values.write(value).text()),
+                    .formatted(name, values.text(stored), values.text(values.write(value))),
                 "In a rolling upgrade, an old member would stop if it cannot read the new form.",
                 "First release code that reads both forms and writes the old one. Write the new"
                     + " form in the release after that.")

@@ -2,13 +2,14 @@ package io.pekkoraft.testkit.compatibility;
 
 import io.pekkoraft.testkit.compatibility.CheckedBuild.Replay;
 import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that the recorded commands and states still load, and give the recorded results. */
 final class HistoryCheck {
-  private static final int SHOWN_CHARS = 300;
   private static final String DIVERGES =
       "In a rolling upgrade, old and new members would differ, and those in the minority would stop"
           + " answering. After a restart, members would apply their logs again, and confirmed"
@@ -67,7 +68,7 @@ final class HistoryCheck {
   }
 
   private @Nullable Incompatibility of(int version, Step step, Replay replay) {
-    String command = "the command " + shown(step.command().text(), 0) + " in version " + version;
+    String command = "the command " + shown(step.command()) + " in version " + version;
     Step now;
     try {
       now = replay.apply(step.command());
@@ -82,7 +83,47 @@ final class HistoryCheck {
       return Incompatibility.of(
           "The reply to " + command + difference(step.reply(), now.reply()), DIVERGES, remedy);
     }
-    return compareState(version, step.state(), now.state(), "The state after " + command, remedy);
+    Incompatibility found = compareRequests(version, step, now, command, remedy);
+    return found != null
+        ? found
+        : compareState(version, step.state(), now.state(), "The state after " + command, remedy);
+  }
+
+  /**
+   * Like a state, an effect or a timer's command is loaded first, because it may have a new field.
+   */
+  private @Nullable Incompatibility compareRequests(
+      int version, Step step, Step now, String command, String remedy) {
+    List<Request> loaded = new ArrayList<>();
+    for (Request request : step.requests()) {
+      try {
+        loaded.add(
+            request.hasValue()
+                ? new Request(request.line(), build.reloaded(version, request.value()))
+                : request);
+      } catch (Exception e) { // Scala throws checked exceptions without declaring them
+        return Incompatibility.of(
+            "This build cannot load " + shown(request.value()) + ": " + cause(e),
+            "A member with this build could not handle such a timer or effect that still waits.",
+            build.howToStayReadable());
+      }
+    }
+    int at = build.firstDifferentRequest(loaded, now.requests());
+    if (at < 0) {
+      return null;
+    }
+    return Incompatibility.of(
+        "A timer or an effect of " + command + difference(text(step, at), text(now, at)),
+        DIVERGES,
+        remedy);
+  }
+
+  private String text(Step step, int position) {
+    if (position >= step.requests().size()) {
+      return "none";
+    }
+    Request request = step.requests().get(position);
+    return request.line() + (request.hasValue() ? ": " + build.text(request.value()) : "");
   }
 
   /** Compares with the loaded state, which has the fields that were added since it was recorded. */
@@ -93,7 +134,7 @@ final class HistoryCheck {
       loaded = build.reloaded(version, state);
     } catch (Exception e) { // Scala throws checked exceptions without declaring them
       return Incompatibility.of(
-          "This build cannot load the state " + shown(state.text(), 0) + ": " + cause(e),
+          "This build cannot load the state " + shown(state) + ": " + cause(e),
           "A member with this build could not start from its snapshot or from a backup.",
           build.howToStayReadable());
     }
@@ -101,27 +142,26 @@ final class HistoryCheck {
       return null;
     }
     String asLoaded =
-        loaded.text().equals(state.text())
+        build.text(loaded).equals(build.text(state))
             ? ""
-            : "\n    This build loads the recorded state as " + shown(loaded.text(), 0);
+            : "\n    This build loads the recorded state as " + shown(loaded);
     return Incompatibility.of(subject + difference(state, now) + asLoaded, DIVERGES, remedy);
   }
 
-  private static String difference(RecordedValue before, RecordedValue now) {
-    String one = before.text();
-    String other = now.text();
-    int at = 0;
-    while (at < Math.min(one.length(), other.length()) && one.charAt(at) == other.charAt(at)) {
-      at++;
-    }
-    int from = at < SHOWN_CHARS / 2 ? 0 : at - SHOWN_CHARS / 4;
-    return " has changed.\n    recorded: %s\n    now:      %s%s"
-        .formatted(shown(one, from), shown(other, from), one.equals(other) ? LOOK_ALIKE : "");
+  private String difference(RecordedValue before, RecordedValue now) {
+    return difference(build.text(before), build.text(now));
   }
 
-  private static String shown(String text, int from) {
-    int to = Math.min(text.length(), from + SHOWN_CHARS);
-    return (from > 0 ? "..." : "") + text.substring(from, to) + (to < text.length() ? "..." : "");
+  private static String difference(String one, String other) {
+    return " has changed.\n    recorded: %s\n    now:      %s%s"
+        .formatted(
+            ValueText.excerpt(one, other),
+            ValueText.excerpt(other, one),
+            one.equals(other) ? LOOK_ALIKE : "");
+  }
+
+  private String shown(RecordedValue value) {
+    return ValueText.excerpt(build.text(value));
   }
 
   private static String cause(Throwable thrown) {

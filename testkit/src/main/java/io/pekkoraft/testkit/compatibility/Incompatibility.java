@@ -23,8 +23,12 @@ public record Incompatibility(String change, String harm, String remedy, @Nullab
   }
 
   Incompatibility safeIf(String condition, String name) {
-    String plain = name.replaceAll("[^\\p{L}\\p{N}._-]", "_");
-    return new Incompatibility(change, harm, remedy, new Waiver(plain, condition));
+    return new Incompatibility(change, harm, remedy, new Waiver(plain(name), condition));
+  }
+
+  /** Replaces the characters that a command line or the file would need to quote. */
+  static String plain(String name) {
+    return name.replaceAll("[^\\p{L}\\p{N}._-]", "_");
   }
 
   @Override

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -53,8 +54,12 @@ final class JacksonTrees {
             : exact.with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
   }
 
-  TypeShape shape(Class<?> type) {
-    return JacksonShapes.of(mapper, type);
+  JacksonShapes shapes(Format format) {
+    return new JacksonShapes(mapper, format);
+  }
+
+  List<String> changes(byte[] before, byte[] now) {
+    return TreeChanges.between(tree(before), tree(now));
   }
 
   String text(byte[] payload) {
@@ -72,6 +77,18 @@ final class JacksonTrees {
     JsonNode tree = tree(out.toByteArray());
     sort(tree);
     return bytes(tree);
+  }
+
+  /** Sorts the maps before they are written, and leaves all else in its order. */
+  byte[] withSortedMaps(Object value) {
+    try {
+      return mapper
+          .writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+          .without(SerializationFeature.FAIL_ON_ORDER_MAP_BY_INCOMPARABLE_KEY)
+          .writeValueAsBytes(value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static void sort(JsonNode node) {
@@ -195,7 +212,7 @@ final class JacksonTrees {
 
   private static List<Place> placesOf(Addition addition, JsonNode tree, TypeShape shape) {
     return new Place(tree, shape)
-        .withInnerPlaces(List.of())
+        .withInnerPlaces()
         .filter(place -> place.shape().className().equals(addition.owner()))
         .toList();
   }
@@ -203,25 +220,19 @@ final class JacksonTrees {
   /** A node of a tree, with its shape in the present build. */
   private record Place(JsonNode node, TypeShape shape) {
 
-    Stream<Place> withInnerPlaces(List<TypeShape> enclosing) {
-      if (shape.kind().equals(TypeShape.RECURSIVE)) {
-        return enclosing.stream()
-            .filter(outer -> outer.className().equals(shape.className()))
-            .limit(1)
-            .flatMap(outer -> new Place(node, outer).withInnerPlaces(enclosing));
-      }
-      List<TypeShape> deeper = Stream.concat(enclosing.stream(), Stream.of(shape)).toList();
+    Stream<Place> withInnerPlaces() {
       List<Place> inner = new ArrayList<>();
       shape
           .parts()
           .forEach((name, part) -> contentsOf(name).forEach(it -> inner.add(new Place(it, part))));
-      return Stream.concat(
-          Stream.of(this), inner.stream().flatMap(place -> place.withInnerPlaces(deeper)));
+      return Stream.concat(Stream.of(this), inner.stream().flatMap(Place::withInnerPlaces));
     }
 
     List<JsonNode> contentsOf(String part) {
       List<JsonNode> found = new ArrayList<>();
-      if (shape.isObject()) {
+      if (part.equals(TypeShape.OTHER_FIELDS) && node instanceof ObjectNode object) {
+        found.add(object.objectNode().<ObjectNode>setAll(object).remove(shape.parts().keySet()));
+      } else if (shape.isObject()) {
         found.add(node.path(part));
       } else if (shape.kind().equals(TypeShape.ENUM)) {
         if (part.equals(node.textValue()) || part.endsWith("=" + node)) {

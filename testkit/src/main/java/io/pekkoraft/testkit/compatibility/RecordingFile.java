@@ -57,7 +57,7 @@ public final class RecordingFile {
     BuildVerdict verdict;
     try {
       verdict = judge.apply(text);
-    } catch (RecordingText.DamagedException e) {
+    } catch (RecordingLines.DamagedException e) {
       throw new AssertionError(
           ("%s cannot be read, because %s. Take it from version control again. After a conflict,"
                   + " take the side that was released, and run: %s")
@@ -70,12 +70,10 @@ public final class RecordingFile {
     if (!verdict.additions().isEmpty()) {
       boolean mayWrite = text == null || option.contains(WRITE) || !verdict.findings().isEmpty();
       if (!mayWrite) {
-        throw new AssertionError(
-            ("This build is compatible, but %s lacks %s. If you have changed nothing, the examples"
-                 + " differ from run to run. A new example records the present code, so it cannot"
-                 + " show an edit that you have already made. Add what is new with: %s")
-                .formatted(file, String.join(" and ", verdict.additions()), command(WRITE)));
+        throw new AssertionError(incomplete(verdict.additions()));
       }
+      write(verdict.text());
+    } else if (option.contains(WRITE) && text != null && RecordingText.hasFirstFormat(text)) {
       write(verdict.text());
     }
     if (WRITTEN.contains(file)) {
@@ -84,6 +82,23 @@ public final class RecordingFile {
                   + " no build server passes by writing its own file.")
               .formatted(file));
     }
+  }
+
+  private String incomplete(List<String> additions) {
+    StringBuilder message =
+        new StringBuilder(
+            "This build is compatible, but %s lacks %s."
+                .formatted(file, String.join(" and ", additions)));
+    if (additions.equals(List.of(BuildVerdict.OTHER_EXAMPLES))) {
+      message.append(" If you have not changed them, they differ from run to run.");
+    }
+    if (additions.contains(BuildVerdict.NEW_EXAMPLES)
+        || additions.contains(BuildVerdict.OTHER_EXAMPLES)) {
+      message.append(
+          " A new example records the present code, so it cannot show an edit that you have"
+              + " already made.");
+    }
+    return message + " Add what is new with: " + command(WRITE);
   }
 
   private boolean isAccepted(Incompatibility finding) {

@@ -4,20 +4,22 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedInternals;
-import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
 import io.pekkoraft.testkit.compatibility.StoredType.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /** A replicated state, with its serializers and the user's examples. */
 final class ReplicatedBuild implements CheckedBuild {
   // Members compare only the kind of a failure, and not its text.
-  private static final RecordedValue REFUSED = RecordedValue.of("refused", new byte[] {0});
-  private static final RecordedValue FAILED = RecordedValue.of("failed", new byte[] {1});
+  private static final RecordedValue REFUSED = RecordedValue.of(new byte[] {0});
+  private static final RecordedValue FAILED = RecordedValue.of(new byte[] {1});
 
   private final Replicated<?> definition;
   private final List<?> examples;
@@ -71,8 +73,32 @@ final class ReplicatedBuild implements CheckedBuild {
     if (bytes == null) {
       return ReplicatedInternals.isRefusal(result) ? REFUSED : FAILED;
     }
-    RecordedValue reply = RecordedValue.of("a value that cannot be read", bytes);
-    return values.tryRead(reply).map(values::write).orElse(reply);
+    return sorted(bytes);
+  }
+
+  private RecordedValue sorted(byte[] bytes) {
+    RecordedValue value = RecordedValue.of(bytes);
+    return values.tryRead(value).map(values::write).orElse(value);
+  }
+
+  @Override
+  public void reportRequests(StateMachine machine, Consumer<Request> listener) {
+    ReplicatedInternals.reportChanges(
+        machine,
+        changes -> changes.forEach(change -> listener.accept(Request.of(change, this::sorted))));
+  }
+
+  @Override
+  public String text(RecordedValue value) {
+    if (value.equals(REFUSED)) {
+      return "refused";
+    }
+    return value.equals(FAILED) ? "failed" : values.text(value);
+  }
+
+  @Override
+  public List<String> changes(RecordedValue before, RecordedValue now) {
+    return values.changes(before, now);
   }
 
   @Override
@@ -92,8 +118,8 @@ final class ReplicatedBuild implements CheckedBuild {
   }
 
   @Override
-  public RecordedValue reloaded(int version, RecordedValue state) {
-    return values.write(values.read(state));
+  public RecordedValue reloaded(int version, RecordedValue value) {
+    return values.write(values.read(value));
   }
 
   @Override
@@ -102,34 +128,62 @@ final class ReplicatedBuild implements CheckedBuild {
   }
 
   @Override
-  public List<StoredType> types(List<RecordedRun> runs) {
-    List<Class<?>> commands = commandClasses(runs);
-    Stream<Class<?>> replies =
+  public List<StoredType> types(List<RecordedRun> runs, Format format) {
+    DeclaredClasses declared = new DeclaredClasses(format);
+    Function<Class<?>, TypeShape> shapes = values.shapes(format);
+    List<Class<?>> commands =
         Stream.concat(
-            commands.stream().flatMap(DeclaredClasses::repliesOf),
-            classesIn(runs, run -> run.steps().stream().map(Step::reply).toList()));
-    Stream<Class<?>> states =
-        Stream.concat(DeclaredClasses.statesOf(definition), classesIn(runs, RecordedRun::states));
-    List<StoredType> types = new ArrayList<>(types(Role.COMMAND, commands.stream()));
-    types.addAll(types(Role.STATE, states));
-    types.addAll(types(Role.REPLY, replies));
+                ReplicatedInternals.commandTypes(definition).stream().flatMap(declared::concrete),
+                exampleClasses(runs))
+            .filter(type -> since(type) > 0)
+            .toList();
+    List<StoredType> types = new ArrayList<>();
+    for (Role role : Role.values()) {
+      Stream<Class<?>> classes =
+          switch (role) {
+            case COMMAND -> commands.stream();
+            case EFFECT ->
+                Stream.concat(
+                    ReplicatedInternals.effectTypes(definition).stream()
+                        .flatMap(declared::concrete),
+                    classesIn(runs, RecordedRun::effects));
+            case STATE ->
+                Stream.concat(declared.statesOf(definition), classesIn(runs, RecordedRun::states));
+            case REPLY ->
+                Stream.concat(
+                    commands.stream().flatMap(declared::repliesOf),
+                    classesIn(runs, RecordedRun::replies));
+          };
+      classes
+          .distinct()
+          .filter(type -> since(role, type) > 0)
+          .sorted(Comparator.comparing(Class::getName))
+          .map(type -> new StoredType(role, type.getName(), since(role, type), shapes.apply(type)))
+          .forEachOrdered(types::add);
+    }
     return types;
   }
 
-  private List<StoredType> types(Role role, Stream<Class<?>> classes) {
-    return classes
-        .distinct()
-        .sorted(Comparator.comparing(Class::getName))
-        .map(type ->
-            new StoredType(
-                role, type.getName(), role == Role.COMMAND ? since(type) : 1, values.shape(type)))
-        .toList();
+  private int since(Role role, Class<?> type) {
+    return switch (role) {
+      case COMMAND -> since(type);
+      case EFFECT -> ReplicatedInternals.versionOfEffect(definition, type);
+      case STATE, REPLY -> 1;
+    };
   }
 
-  private List<Class<?>> commandClasses(List<RecordedRun> runs) {
-    Stream<Class<?>> declared =
-        ReplicatedInternals.commandTypes(definition).stream().flatMap(DeclaredClasses::concrete);
-    return Stream.concat(declared, exampleClasses(runs)).filter(type -> since(type) > 0).toList();
+  @Override
+  public Map<String, Incompatibility> unseen(List<StoredType> types) {
+    UnseenShapes unseen = new UnseenShapes(types);
+    commandCases(Format.PRESENT)
+        .filter(type -> !DeclaredClasses.isConcrete(type))
+        .forEach(type -> unseen.add(type.getSimpleName(), "it has a handler, and is not sealed"));
+    return unseen.byName();
+  }
+
+  private Stream<Class<?>> commandCases(Format format) {
+    return ReplicatedInternals.commandTypes(definition).stream()
+        .flatMap(new DeclaredClasses(format)::leaves);
   }
 
   private Stream<Class<?>> exampleClasses(List<RecordedRun> runs) {
@@ -150,12 +204,16 @@ final class ReplicatedBuild implements CheckedBuild {
   }
 
   @Override
-  public List<Incompatibility> missingExamples(List<RecordedRun> earlier) {
-    List<Class<?>> present = exampleClasses(earlier).distinct().toList();
+  public List<Incompatibility> missingExamples(@Nullable RecordedBuild recorded) {
+    List<Class<?>> present =
+        exampleClasses(recorded == null ? List.of() : recorded.runs()).distinct().toList();
+    // The first format has asked for no example of the cases of a Scala trait. Those that had none
+    // when the file was converted need none.
     List<String> missing =
-        ReplicatedInternals.commandTypes(definition).stream()
-            .flatMap(DeclaredClasses::leaves)
+        commandCases(recorded == null ? Format.PRESENT : recorded.format())
             .filter(type -> present.stream().noneMatch(type::isAssignableFrom))
+            .filter(
+                type -> recorded == null || recorded.find(Role.COMMAND, type.getName()).isEmpty())
             .map(Class::getName)
             .distinct()
             .toList();

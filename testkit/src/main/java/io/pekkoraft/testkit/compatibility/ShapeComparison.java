@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.compatibility;
 import io.pekkoraft.testkit.compatibility.StoredType.Role;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,8 +12,9 @@ import java.util.Set;
  * Compares the recorded shape of a class with its present one.
  *
  * <p>Any code can send any value of a command, so a command must not gain a value, unless it waits
- * for a new version. States and replies come only from handlers. They may gain constants and
- * subtypes with a new version, because the examples show that the earlier handlers do not use them.
+ * for a new version. States, replies and effects come only from handlers. They may gain constants
+ * and subtypes with a new version, because the examples show that the earlier handlers do not use
+ * them.
  */
 final class ShapeComparison {
 
@@ -33,6 +35,7 @@ final class ShapeComparison {
   private final String place;
   private final List<Incompatibility> findings = new ArrayList<>();
   private final Set<Addition> additions = new LinkedHashSet<>();
+  private final Set<List<TypeShape>> compared = new HashSet<>();
 
   /**
    * @param nextVersion the version after the newest recorded one
@@ -54,11 +57,17 @@ final class ShapeComparison {
   }
 
   private void compare(TypeShape before, TypeShape now, String name) {
+    if (before.isCutOffWith(now)) {
+      return;
+    }
     if (!before.kind().equals(now.kind()) && !(before.isObject() && now.isObject())) {
       findings.add(changedType(name, before, now));
       if (!before.isCollection() || !now.isCollection()) {
         return;
       }
+    }
+    if (!compared.add(List.of(before, now))) {
+      return;
     }
     for (String part : before.parts().keySet()) {
       if (!now.parts().containsKey(part)) {
@@ -68,21 +77,18 @@ final class ShapeComparison {
     }
     now.parts()
         .forEach((part, shape) -> {
-          String inContainer = part.equals(TypeShape.KEY) ? name + "." + part : name;
-          String inner =
-              now.isObject() || now.isChoice() ? now.className() + "." + part : inContainer;
           TypeShape recorded = before.parts().get(part);
           if (recorded != null) {
-            compare(recorded, shape, inner);
+            compare(recorded, shape, now.nameOf(part, name));
           } else if (type.since() < nextVersion) { // otherwise old members never read it
-            added(before, shape, new Addition(now.className(), part, !now.isChoice()));
+            added(before, now, new Addition(now.className(), part, !now.isChoice()));
           }
         });
   }
 
-  private void added(TypeShape before, TypeShape shape, Addition addition) {
+  private void added(TypeShape before, TypeShape now, Addition addition) {
     if (addition.isField()) {
-      addedField(before, shape, addition);
+      addedField(before, now.omittedIfNull().contains(addition.part()), addition);
       return;
     }
     addedChoice(addition.name(), before.kind().equals(TypeShape.ENUM) ? "constant" : "subtype");
@@ -107,17 +113,17 @@ final class ShapeComparison {
       findings.add(
           Incompatibility.of(
                   change,
-                  "In a rolling upgrade, old code could not read a %s with it."
-                      .formatted(type.role().word()),
+                  "In a rolling upgrade, old code could not read %s with it."
+                      .formatted(type.role().withArticle()),
                   "Use it only in handlers that come after fromVersion(%d).".formatted(nextVersion))
               .safeIf("no handler uses it yet", name));
     }
   }
 
-  private void addedField(TypeShape before, TypeShape shape, Addition field) {
+  private void addedField(TypeShape before, boolean omitsNull, Addition field) {
     String name = field.name();
     String change = "The field %s is new in %s.".formatted(name, place);
-    if (before.kind().equals(TypeShape.STRICT_OBJECT) && !shape.omitsNull()) {
+    if (before.kind().equals(TypeShape.STRICT_OBJECT) && !omitsNull) {
       findings.add(
           Incompatibility.of(
               change,
@@ -125,7 +131,7 @@ final class ShapeComparison {
                   + " read this value.",
               "First release @JsonIgnoreProperties(ignoreUnknown = true) on the class, and then"
                   + " the field."));
-    } else if (type.role() == Role.REPLY && !shape.omitsNull()) {
+    } else if (type.role() == Role.REPLY && !omitsNull) {
       findings.add(
           Incompatibility.of(
                   change,

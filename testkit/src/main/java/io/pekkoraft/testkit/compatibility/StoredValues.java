@@ -7,13 +7,17 @@ import io.pekkoraft.api.Codec;
 import io.pekkoraft.testkit.compatibility.ShapeComparison.Addition;
 import io.pekkoraft.testkit.workload.BytesText;
 import java.io.NotSerializableException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,13 +26,16 @@ import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
+import scala.Option;
 
 /**
  * Writes, reads and compares values with the application's serializers. It looks into those that
  * Jackson writes, and loads no class of Jackson for the others.
  */
-final class StoredValues {
+final class StoredValues implements ValueText {
   private static final String JACKSON = "org.apache.pekko.serialization.jackson.";
+
+  private static final String UNREADABLE = "a value that cannot be read";
 
   /** The ids of {@code jackson-json} and {@code jackson-cbor}, which always come together. */
   private static final Set<Integer> BUILT_IN = Set.of(31, 33);
@@ -36,6 +43,7 @@ final class StoredValues {
   private final Serialization serialization;
   private final Codec<Object> codec;
   private final Map<Integer, JacksonTrees> jacksons = new HashMap<>();
+  private final Function<Class<?>, TypeShape> shapes = shapes(Format.PRESENT);
 
   /** The layout of {@link Codec#serialization}. */
   private static final class Stored {
@@ -67,44 +75,87 @@ final class StoredValues {
   }
 
   private @Nullable JacksonTrees jacksonFor(Class<?> type) {
-    Serializer serializer;
     try {
-      serializer = serialization.serializerFor(type);
+      return jacksonOf(serialization.serializerFor(type));
     } catch (NotSerializableException unbound) {
       return null;
     }
+  }
+
+  private @Nullable JacksonTrees jacksonOf(Stored stored) {
+    Option<Serializer> serializer = serialization.serializerByIdentity().get(stored.serializer);
+    return serializer.isDefined() ? jacksonOf(serializer.get()) : null;
+  }
+
+  private @Nullable JacksonTrees jacksonOf(Serializer serializer) {
     return serializer.getClass().getName().startsWith(JACKSON)
         ? jacksons.computeIfAbsent(serializer.identifier(), id -> new JacksonTrees(serializer))
         : null;
   }
 
-  /** Serializes a value. With Jackson, equal values get the same bytes in every JVM. */
+  /**
+   * Serializes a value. With Jackson, equal values get the same bytes in every JVM. A value keeps
+   * the order of its fields and sets if it needs that order to be read: with
+   * {@code @JsonIdentityInfo}, the first occurrence of an object holds its content.
+   */
   RecordedValue write(Object value) {
     // Pekko wraps the bytes of an Optional's value, so its maps are sorted by a round trip.
     Object sorted = value instanceof Optional<?> maybe ? maybe.map(it -> read(write(it))) : value;
     Stored stored = new Stored(codec.toBytes(sorted));
     JacksonTrees jackson = jacksonFor(value.getClass());
-    String name = StoredType.simpleName(DeclaredClasses.of(value).getName());
+    if (jackson == null) {
+      return RecordedValue.of(stored.bytes);
+    }
+    RecordedValue inOrder = RecordedValue.of(stored.with(inSystem(() -> jackson.sorted(value))));
+    return tryRead(inOrder).isPresent()
+        ? inOrder
+        : RecordedValue.of(stored.with(inSystem(() -> jackson.withSortedMaps(value))));
+  }
+
+  /** Jackson needs the actor system to write an {@code ActorRef}. */
+  private byte[] inSystem(Supplier<byte[]> writer) {
+    return Serialization$.MODULE$.withTransportInformation(serialization.system(), writer::get);
+  }
+
+  /** Shows what Jackson has written even if this build cannot read it. */
+  @Override
+  public String text(RecordedValue recorded) {
+    Stored stored = new Stored(recorded.bytes());
+    JacksonTrees jackson = jacksonOf(stored);
     if (jackson != null) {
-      byte[] payload = // an ActorRef needs the actor system
-          Serialization$.MODULE$.withTransportInformation(
-              serialization.system(), () -> jackson.sorted(value));
-      return RecordedValue.of(name + " " + jackson.text(payload), stored.with(payload));
+      try {
+        String className = stored.manifest.replaceAll("#\\d+$", ""); // the version of a migration
+        return StoredType.simpleName(className) + " " + jackson.text(stored.payload());
+      } catch (UncheckedIOException compressed) {
+        return UNREADABLE;
+      }
     }
     // Any other toString may show an identity hash code, or the order of a set.
-    String text;
-    if (value instanceof Optional<?> maybe) {
-      text = "Optional " + maybe.map(inner -> write(inner).text()).orElse("empty");
-    } else if (value instanceof Number || value instanceof Boolean || value instanceof Done) {
-      text = value.toString();
-    } else if (value instanceof String string) {
-      text = '"' + string + '"';
-    } else if (value instanceof byte[] bytes) {
-      text = BytesText.of(bytes);
-    } else {
-      text = name + " " + BytesText.of(stored.payload());
-    }
-    return RecordedValue.of(text, stored.bytes);
+    return switch (tryRead(recorded).orElse(null)) {
+      case null -> UNREADABLE;
+      case Optional<?> maybe -> "Optional " + maybe.map(it -> text(write(it))).orElse("empty");
+      case Number number -> number.toString();
+      case Boolean flag -> flag.toString();
+      case Done _ -> "Done";
+      case String string -> '"' + string + '"';
+      case byte[] bytes -> BytesText.of(bytes);
+      case Object other ->
+          StoredType.simpleName(DeclaredClasses.of(other).getName())
+              + " "
+              + BytesText.of(stored.payload());
+    };
+  }
+
+  @Override
+  public List<String> changes(RecordedValue before, RecordedValue now) {
+    Stored one = new Stored(before.bytes());
+    Stored other = new Stored(now.bytes());
+    JacksonTrees jackson = jacksonOf(other);
+    return jackson != null
+            && one.serializer == other.serializer
+            && one.manifest.equals(other.manifest)
+        ? jackson.changes(one.payload(), other.payload())
+        : ValueText.super.changes(before, now);
   }
 
   Object read(RecordedValue value) {
@@ -127,12 +178,18 @@ final class StoredValues {
         .flatMap(value -> value instanceof Optional<?> maybe ? maybe.stream() : Stream.of(value));
   }
 
-  TypeShape shape(Class<?> type) {
-    JacksonTrees jackson = jacksonFor(type);
-    if (jackson != null) {
-      return jackson.shape(type);
-    }
-    return TypeShape.of(type.getName().startsWith("java.lang.") ? "value" : TypeShape.UNKNOWN);
+  /** Returns a function whose shapes share the types that they contain. */
+  Function<Class<?>, TypeShape> shapes(Format format) {
+    Map<JacksonTrees, JacksonShapes> finders = new HashMap<>();
+    return type -> {
+      JacksonTrees jackson = jacksonFor(type);
+      if (jackson != null) {
+        return finders.computeIfAbsent(jackson, it -> it.shapes(format)).of(type);
+      }
+      TypeShape shape =
+          TypeShape.of(type.getName().startsWith("java.lang.") ? "value" : TypeShape.UNKNOWN);
+      return DeclaredClasses.isPlainValue(type) ? shape : shape.unseen("Jackson does not write it");
+    };
   }
 
   /**
@@ -140,7 +197,7 @@ final class StoredValues {
    * same if they have the same bytes in any order, and are then equal or written alike.
    */
   boolean areSame(RecordedValue one, RecordedValue other) {
-    if (one.hasBytesOf(other)) {
+    if (one.equals(other)) {
       return true;
     }
     byte[] bytes = one.bytes();
@@ -158,7 +215,7 @@ final class StoredValues {
           && areSame(write(maybe.get()), write(otherMaybe.get()));
     }
     return otherValue != null
-        && (Objects.deepEquals(value, otherValue) || write(value).hasBytesOf(write(otherValue)));
+        && (Objects.deepEquals(value, otherValue) || write(value).equals(write(otherValue)));
   }
 
   /**
@@ -177,7 +234,7 @@ final class StoredValues {
     Stored now = new Stored(rewritten.bytes());
     return before.manifest.equals(now.manifest)
         && (before.serializer == now.serializer
-            ? jackson.agree(before.payload(), now.payload(), shape(value.getClass()))
+            ? jackson.agree(before.payload(), now.payload(), shapes.apply(value.getClass()))
             : BUILT_IN.contains(before.serializer) && BUILT_IN.contains(now.serializer));
   }
 
@@ -192,7 +249,7 @@ final class StoredValues {
     Stored now = new Stored(write(value).bytes());
     return jackson != null
         && before.serializer == now.serializer
-        && jackson.isReordered(before.payload(), now.payload(), shape(value.getClass()));
+        && jackson.isReordered(before.payload(), now.payload(), shapes.apply(value.getClass()));
   }
 
   /** Returns the value as code reads it that does not know the field. */
@@ -210,7 +267,7 @@ final class StoredValues {
           .contains(new Stored(whole.bytes()).payload(), shape, addition);
     }
     try {
-      return !whole.hasBytesOf(without(value, shape, addition));
+      return !whole.equals(without(value, shape, addition));
     } catch (Exception isRequired) { // Scala throws checked exceptions without declaring them
       return true;
     }

@@ -7,11 +7,13 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ProtocolState;
 import io.pekkoraft.machine.Witness;
+import java.util.function.Consumer;
 
 /**
  * Applies commands to a state machine without a cluster. The time advances by one second between
- * two commands, and timers fire when they are due. The files of {@code Compatibility} hold results
- * that depend on these times and indexes, so neither may change.
+ * two commands, and timers fire when they are due. The time of day begins with the year 1970. The
+ * files of {@code Compatibility} hold results that depend on these times and indexes, so neither
+ * may change.
  */
 public final class StandaloneLog {
   private static final long SECOND = 1_000_000_000;
@@ -33,6 +35,19 @@ public final class StandaloneLog {
    */
   public static byte[] apply(
       ProtocolState protocol, StateMachine machine, int number, byte[] command) {
+    return apply(protocol, machine, number, command, _ -> {});
+  }
+
+  /**
+   * @param fired gets the name of each timer that fires before the command, after its handler has
+   *     run
+   */
+  public static byte[] apply(
+      ProtocolState protocol,
+      StateMachine machine,
+      int number,
+      byte[] command,
+      Consumer<String> fired) {
     byte[] payload =
         SessionEntry.toPayload(new SessionRequest.Timed(command).toBytes(), (number + 1) * SECOND);
     LogEntry entry = LogEntry.following(0, index(number), 1, LogEntry.Kind.SESSION, payload);
@@ -51,6 +66,7 @@ public final class StandaloneLog {
               @Override
               public void timer(CommandContext context, String name) {
                 machine.timer(context, name);
+                fired.accept(name);
               }
             });
     return result[0];

@@ -71,7 +71,8 @@ class BankCompatibilityTest {
     Path file = checkedOut(RELEASED);
     List<?> examples = with(new Close("ann"));
     assertThat(failure(new BankWithFees(), examples, file))
-        .contains("is compatible", "lacks version 2", "mvn test -Draft.compatibility=write");
+        .contains("is compatible", "lacks version 2", "mvn test -Draft.compatibility=write")
+        .doesNotContain("from run to run");
     assertThat(file).hasSameTextualContentAs(RELEASED);
 
     System.setProperty(OPTION, "write");
@@ -80,6 +81,18 @@ class BankCompatibilityTest {
     assertThat(Files.readAllLines(file)).containsSubsequence(Files.readAllLines(RELEASED));
     Compatibility.check(new BankWithFees(), examples, checkedOut(file));
     assertThat(failure(new Bank(), EXAMPLES, checkedOut(file))).contains("the file has version 2");
+  }
+
+  @Test
+  void a_file_of_release_0_6_0_passes_as_it_is_and_is_converted_with_the_option()
+      throws IOException {
+    Path file = checkedOut(Path.of("src/test/resources/bank-0.6.0.txt"));
+    Compatibility.check(new Bank(), EXAMPLES, file);
+
+    System.setProperty(OPTION, "write");
+    assertThat(failure(new Bank(), EXAMPLES, file)).contains("has been written");
+
+    assertThat(file).hasSameTextualContentAs(RELEASED);
   }
 
   @Test
@@ -140,7 +153,10 @@ class BankCompatibilityTest {
     assertThat(file).doesNotExist();
 
     assertThat(failure(new Bank(), deposits, checkedOut(RELEASED)))
-        .contains("lacks the present examples");
+        .contains("lacks the present examples", "from run to run");
+    assertThat(failure(new Bank(), with(new Deposit("bob", 1)), checkedOut(RELEASED)))
+        .contains("lacks the new examples")
+        .doesNotContain("from run to run");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Compatibility.check(new Bank(), List.of(), file));
     assertThatIllegalArgumentException()
@@ -170,7 +186,8 @@ class BankCompatibilityTest {
             edited(text -> ""),
             edited(text -> text.substring(0, text.lastIndexOf("  command"))),
             edited(text -> text.replace("\nend", "<<<<<<< HEAD\nend")),
-            edited(text -> text.replace("format 1", "format 2")),
+            edited(text -> text.replace("format 2", "format 3")),
+            edited(text -> text.replaceFirst("\\[0:", "[9999:")),
             Files.writeString(temp.resolve("wide.txt"), Files.readString(RELEASED), UTF_16));
     for (Path file : files) {
       byte[] before = Files.readAllBytes(file);

@@ -100,24 +100,35 @@ class RecordedShapesTest {
         .contains(
             """
             $InCbor since version 1: object
-              order: object
-                content: one of by kind
-                  box: object
-                    parts: list
-                      each: recursive
-                  item: object
-                    sku: String
-                    tags: set
-                      each: String
-                    weight: int
-                id: java.util.UUID
-                paid: map
-                  each: java.math.BigDecimal
-                  key: enum
-                    CASH: constant
-                    card: debit\\u000a: constant
-                rate: double
-                time: java.time.Instant
+              order: see Order
+            """,
+            """
+            type Box: object
+              parts: list
+                each: see Part
+
+            type Item: object
+              sku: String
+              tags: set
+                each: String
+              weight: int
+
+            type Order: object
+              content: see Part
+              id: java.util.UUID
+              paid: map
+                each: java.math.BigDecimal
+                key: see Way
+              rate: double
+              time: java.time.Instant
+
+            type Part: one of by kind
+              box: see Box
+              item: see Item
+
+            type Way: enum
+              CASH: constant
+              card: debit\\u000a: constant
             """);
   }
 

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.compatibility;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static io.pekkoraft.testkit.compatibility.Releases.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,17 +10,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.typesafe.config.ConfigFactory;
-import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.Command;
 import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.Update;
-import io.pekkoraft.testkit.client.ReplicatedClients;
-import java.nio.ByteBuffer;
+import io.pekkoraft.testkit.compatibility.Releases.Cbor;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,86 +26,37 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
-import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.JSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Edits that come together, or one after the other. The classes of a release are in an interface
- * whose name ends with its number, and {@link #forNext} gives a recording the next release's names.
- */
+/** Edits that come together, or one after the other. */
 @Tag("pekko-internals")
 @SuppressWarnings("SameNameButDifferent") // the releases have the same classes
 class ReleaseSequencesTest {
-  interface Cbor {}
-
-  /** The first byte of a result that has a reply. */
-  private static final byte REPLIED = (byte) 0xD0;
-
-  private static final ActorSystem<?> SYSTEM =
-      ReplicatedClients.newSystem(
-          ConfigFactory.load(
-              ConfigFactory.parseString(
-                  """
-                  pekko.actor.serializers.pair = "%s"
-                  pekko.actor.serialization-bindings { "%s" = jackson-cbor, "%s" = pair }
-                  """
-                      .formatted(
-                          PairSerializer.class.getName(),
-                          Cbor.class.getName(),
-                          Pair.class.getName()))));
+  private static final Releases RELEASES =
+      new Releases(
+          """
+          pekko.actor.serializers.pair = "%s"
+          pekko.actor.serialization-bindings { "%s" = pair }
+          """
+              .formatted(PairSerializer.class.getName(), Pair.class.getName()));
 
   @AfterAll
   static void terminate() {
-    SYSTEM.terminate();
+    RELEASES.close();
   }
 
   private static BuildVerdict check(
       @Nullable String recorded, Replicated<?> definition, Object... examples) {
-    return BuildVerdict.of(definition, List.of(examples), recorded, SYSTEM);
+    return RELEASES.check(recorded, definition, examples);
   }
 
   private static String forNext(BuildVerdict release) {
-    String withDigests =
-        Pattern.compile("(\\[(\\S*)] \\[\\S*] )([0-9a-f]{16})\n")
-            .matcher(release.text())
-            .replaceAll(found -> {
-              long digest = Long.parseUnsignedLong(found.group(3), 16);
-              // The digest is a sum over the bytes, so a new name changes both forms alike.
-              long change = digestOf(renamedIn(found.group(2))) - digestOf(found.group(2));
-              return "$1%016x\n".formatted(digest + change);
-            });
-    return Pattern.compile("\\[([A-Za-z0-9+/=]+)]")
-        .matcher(renamed(withDigests))
-        .replaceAll(found -> "[%s]".formatted(renamedIn(found.group(1))));
-  }
-
-  private static long digestOf(String base64) {
-    byte[] reply = Base64.getDecoder().decode(base64);
-    byte[] result = ByteBuffer.allocate(1 + reply.length).put(REPLIED).put(reply).array();
-    var machine = (VaryingResults) sum(Long.class, Long::sum).stateMachine(SYSTEM);
-    return reply.length == 1 ? 0 : machine.digestOf(result); // one byte stands for no reply
-  }
-
-  private static String renamedIn(String base64) {
-    String bytes = new String(Base64.getDecoder().decode(base64), ISO_8859_1);
-    return Base64.getEncoder().encodeToString(renamed(bytes).getBytes(ISO_8859_1));
-  }
-
-  private static String renamed(String text) {
-    return text.replace("2$", "3$").replace("1$", "2$");
-  }
-
-  /** Returns the names by which the findings can be accepted, and the text of the others. */
-  private static List<String> names(BuildVerdict verdict) {
-    return verdict.findings().stream()
-        .map(it -> it.waiver() == null ? it.change() : it.waiver().name())
-        .toList();
+    return RELEASES.forNext(release);
   }
 
   private static <C> Replicated<Long> sum(Class<C> type, BiFunction<Long, C, Long> handler) {
@@ -453,12 +400,18 @@ class ReleaseSequencesTest {
         .isEmpty();
   }
 
+  @Test
+  void a_class_that_jackson_does_not_write_has_to_be_accepted() {
+    assertThat(names(check(null, cell(n -> new Pair((byte) n), n -> n), new Put(1))))
+        .containsExactly("Pair");
+  }
+
   record Subscribe(ActorRef<String> listener) implements Cbor {}
 
   @Test
   void an_example_may_have_an_actor_reference() {
     var definition = sum(Subscribe.class, (sum, c) -> sum + 1);
-    Subscribe example = new Subscribe(SYSTEM.deadLetters());
+    Subscribe example = new Subscribe(RELEASES.system().deadLetters());
 
     String text = check(null, definition, example).text();
 
