@@ -45,7 +45,7 @@ final class Agenda {
     noLimits.lift();
   }
 
-  /** Returns whether no entry has used the agenda. Each handler that can use it takes a token. */
+  /** Returns whether no entry has used the agenda. Each command that can use it takes a token. */
   boolean isNew() {
     return !time.isSet() && lastToken == 0;
   }

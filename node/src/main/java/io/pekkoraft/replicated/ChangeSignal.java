@@ -1,5 +1,7 @@
 package io.pekkoraft.replicated;
 
+import static java.util.Comparator.naturalOrder;
+
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
@@ -103,7 +105,9 @@ final class ChangeSignal {
         consistency = ReadConsistency.notBefore(index + 1);
       } else {
         consistency = ReadConsistency.linearizable();
-        timeout = waiting.stream().map(Listener::patience).reduce(QUIET, ChangeSignal::shorter);
+        Duration patience =
+            waiting.stream().map(Listener::patience).min(naturalOrder()).orElseThrow();
+        timeout = timeout(patience, sinceNanos);
       }
     }
     boolean isCheck = consistency instanceof ReadConsistency.Linearizable;
@@ -119,8 +123,10 @@ final class ChangeSignal {
             });
   }
 
-  private static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
+  /** Returns the timeout of a read that is tried since the given time. */
+  Duration timeout(Duration patience, long sinceNanos) {
+    long left = patience.toNanos() - (scheduler.monotonicNanos() - sinceNanos);
+    return Duration.ofNanos(Math.clamp(left, RETRY_AFTER.toNanos(), QUIET.toNanos()));
   }
 
   private void answered(ReadOutcome.Answered answered, long inEpoch, long sinceNanos) {

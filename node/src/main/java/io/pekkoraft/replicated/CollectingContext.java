@@ -3,7 +3,6 @@ package io.pekkoraft.replicated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.machine.AgendaChange;
-import io.pekkoraft.machine.AgendaContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,12 +24,12 @@ final class CollectingContext implements HandlerContext {
   private boolean isOver;
 
   CollectingContext(
-      Handlers<?> handlers, SerializedValues values, int version, AgendaContext entry) {
+      Handlers<?> handlers, SerializedValues values, int version, Instant now, long token) {
     this.handlers = handlers;
     this.values = values;
     this.version = version;
-    this.now = entry.now();
-    this.token = entry.nextToken();
+    this.now = now;
+    this.token = token;
   }
 
   /** Ends the context, and returns what the handler has asked for. */

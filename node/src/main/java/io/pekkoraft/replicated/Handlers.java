@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 @StableApi
 public final class Handlers<S> {
 
-  /** The function of a command. Only one that uses the context is given one. */
+  /** The function of a command. The context is null until a version uses it. */
   @FunctionalInterface
   interface OfCommand<S> {
     Update<S, ?> apply(S state, Object command, @Nullable HandlerContext context);

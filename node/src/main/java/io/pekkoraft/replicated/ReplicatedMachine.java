@@ -300,10 +300,7 @@ final class ReplicatedMachine<S>
       throw differsFromSender("there is no handler for " + command.getClass().getName(), null);
     }
     OfSameObject before = watch.beforeCommand(command.getClass(), state);
-    CollectingContext context =
-        handler.usesContext()
-            ? new CollectingContext(handlers, values, version, (AgendaContext) entry)
-            : null;
+    CollectingContext context = contextOf(entry);
     Consumer<Object> comparison =
         compared == null ? null : compared.before(name, version, value, context, state, values);
     changeCount++;
@@ -355,6 +352,18 @@ final class ReplicatedMachine<S>
     }
     digests.replied(update.reply());
     return reply(update.reply());
+  }
+
+  /**
+   * Each command takes a token, so that the later tokens do not depend on which handlers use
+   * theirs.
+   */
+  private @Nullable CollectingContext contextOf(CommandContext entry) {
+    if (version < agendaVersion) {
+      return null;
+    }
+    AgendaContext agenda = (AgendaContext) entry;
+    return new CollectingContext(handlers, values, version, agenda.now(), agenda.nextToken());
   }
 
   private void changed(Object command, boolean isReplaced) {

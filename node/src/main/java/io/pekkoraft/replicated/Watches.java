@@ -195,7 +195,7 @@ final class Watches {
         epoch = client.underlying().epoch();
         var unused =
             client
-                .read(query, consistency, patience)
+                .read(query, consistency, signal.timeout(patience, sinceNanos))
                 .thenAccept(outcome -> {
                   readEnded();
                   ended(outcome, sinceNanos);

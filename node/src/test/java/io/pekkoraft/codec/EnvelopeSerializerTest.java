@@ -161,7 +161,7 @@ class EnvelopeSerializerTest {
 
   @Test
   void header_fields_of_a_later_version_are_skipped() {
-    Envelope sent = new Envelope(HEADER, new PeerMessage.OtherLife(1));
+    Envelope sent = new Envelope(HEADER.at(1_234), new PeerMessage.OtherLife(1));
     byte[] frame = serializer.toBinary(sent);
     int lengthAt = Frame.PROLOGUE_BYTES + 1;
     int end = lengthAt + 1 + frame[lengthAt];

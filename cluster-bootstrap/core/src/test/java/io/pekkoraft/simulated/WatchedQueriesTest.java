@@ -93,10 +93,11 @@ final class WatchedQueriesTest {
   @Test
   void a_watch_at_a_member_that_is_cut_off_fails() {
     var end = watch("c", ref -> ref);
+    Duration cut = alarms.cluster.now();
     alarms.cluster.isolate("c");
 
     assertThat(alarms.failure(end).mayBeDone()).isFalse();
-    assertThat(alarms.cluster.now()).isLessThan(Duration.ofSeconds(30));
+    assertThat(alarms.cluster.now().minus(cut)).isLessThan(Duration.ofSeconds(21));
   }
 
   @Test
