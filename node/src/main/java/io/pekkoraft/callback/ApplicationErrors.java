@@ -23,6 +23,14 @@ public final class ApplicationErrors {
      * error.
      */
     default void requested(Object request, CompletionStage<?> reply) {}
+
+    /** Returns the stage that the application gets in place of this reply. */
+    default <R> CompletionStage<R> watchingCallbacks(CompletionStage<R> reply) {
+      return reply;
+    }
+
+    /** Receives the definition of each replicated state that gets a member. */
+    default void starts(Object definition) {}
   }
 
   private static final Listener NOBODY = (what, thrown) -> {};

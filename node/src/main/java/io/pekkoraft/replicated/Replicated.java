@@ -3,6 +3,7 @@ package io.pekkoraft.replicated;
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.log.NameRules;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -116,6 +117,7 @@ public abstract class Replicated<S> {
    *     class of a command or query has no serializer; the message says what to do
    */
   public final StateMachine stateMachine(ActorSystem<?> system) {
+    ApplicationErrors.listener().starts(this);
     return new ReplicatedMachine<>(this, system);
   }
 

@@ -131,7 +131,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
 
   private <R> CompletionStage<R> told(Object request, CompletionStage<R> reply) {
     errors.requested(request, reply);
-    return reply;
+    return errors.watchingCallbacks(reply);
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // the command names the type

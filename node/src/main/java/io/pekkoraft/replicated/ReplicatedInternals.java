@@ -93,6 +93,19 @@ public final class ReplicatedInternals {
     return ReplyLayout.text(result);
   }
 
+  /**
+   * The call that has given a handler to a {@link ReplicatedValue}. The test kit needs it to find
+   * the handler's code, which a lambda does not tell.
+   *
+   * @param method the name of the called method
+   */
+  public record Origin(StackWalker.StackFrame caller, String method, Object handler) {}
+
+  /** Returns the origins of the handlers, or none if the definition is a subclass. */
+  public static List<Origin> originsOf(Replicated<?> definition) {
+    return definition instanceof ReplicatedValue<?, ?> value ? value.origins : List.of();
+  }
+
   /** Returns the types of the commands that have a handler. */
   public static List<Class<?>> commandTypes(Replicated<?> definition) {
     return definition.handlers().commandTypes();

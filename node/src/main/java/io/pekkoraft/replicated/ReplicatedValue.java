@@ -2,9 +2,13 @@ package io.pekkoraft.replicated;
 
 import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.replicated.ReplicatedInternals.Origin;
 import java.lang.invoke.MethodType;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -18,15 +22,31 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class ReplicatedValue<C, S> extends Replicated<S> {
   private final S emptyState;
   private final Handlers<S> handlers;
+  final List<Origin> origins;
 
   ReplicatedValue(String name, S emptyState, Class<C> commandType, BiFunction<S, C, S> handler) {
-    this(name, emptyState, with(new Handlers<>(), commandType, handler));
+    this(
+        name,
+        emptyState,
+        with(new Handlers<>(), commandType, handler),
+        List.of(origin("of", handler)));
   }
 
-  private ReplicatedValue(String name, S emptyState, Handlers<S> handlers) {
+  private ReplicatedValue(String name, S emptyState, Handlers<S> handlers, List<Origin> origins) {
     super(name);
     this.emptyState = Objects.requireNonNull(emptyState, "emptyState");
     this.handlers = handlers;
+    this.origins = origins;
+  }
+
+  private static Origin origin(String method, Object handler) {
+    Set<Class<?>> own = Set.of(Replicated.class, ReplicatedValue.class);
+    StackWalker.StackFrame caller =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+            .walk(
+                frames -> frames.filter(one -> !own.contains(one.getDeclaringClass())).findFirst())
+            .orElseThrow();
+    return new Origin(caller, method, handler);
   }
 
   /**
@@ -42,12 +62,14 @@ public final class ReplicatedValue<C, S> extends Replicated<S> {
       int version, Class<D> commandType, BiFunction<S, D, S> handler) {
     boolean isBegun = version > 1 && version == handlers.newestVersion();
     Handlers<S> earlier = isBegun ? handlers : handlers.fromVersion(version);
-    return new ReplicatedValue<>(name(), emptyState, with(earlier, commandType, handler));
+    List<Origin> all =
+        Stream.concat(origins.stream(), Stream.of(origin("fromVersion", handler))).toList();
+    return new ReplicatedValue<>(name(), emptyState, with(earlier, commandType, handler), all);
   }
 
   @Override
   public ReplicatedValue<C, S> upToVersion(int version) {
-    return new ReplicatedValue<>(name(), emptyState, handlers.upTo(version));
+    return new ReplicatedValue<>(name(), emptyState, handlers.upTo(version), origins);
   }
 
   private static <C, S> Handlers<S> with(
