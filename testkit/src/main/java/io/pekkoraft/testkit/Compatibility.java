@@ -6,6 +6,7 @@ import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.testkit.client.ReplicatedClients;
 import io.pekkoraft.testkit.compatibility.BuildVerdict;
 import io.pekkoraft.testkit.compatibility.RecordingFile;
+import io.pekkoraft.testkit.purity.HandlerPurity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
@@ -49,8 +50,8 @@ public final class Compatibility {
    *     order to the empty state, and must be the same in every run
    * @param file the file for this definition. Maven and Gradle resolve a relative path against the
    *     module's directory
-   * @throws AssertionError if a change is not safe, a class of commands has no example, or the file
-   *     is missing or incomplete
+   * @throws AssertionError if a change is not safe, a handler is not deterministic, a class of
+   *     commands has no example, or the file is missing or incomplete
    * @throws IllegalArgumentException if there are no examples, or an example cannot be sent
    */
   public static void check(Replicated<?> definition, List<?> examples, Path file) {
@@ -60,6 +61,11 @@ public final class Compatibility {
   /** Like {@link #check(Replicated, List, Path)}, with the serializers of an actor system. */
   public static void check(
       Replicated<?> definition, List<?> examples, Path file, ActorSystem<?> system) {
+    HandlerPurity.check(
+        definition,
+        (what, found) -> {
+          throw new AssertionError(what + ": " + found.getMessage());
+        });
     RecordingFile.check(file, text -> BuildVerdict.of(definition, examples, text, system));
   }
 
