@@ -23,6 +23,7 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.fault.SwarmSetup;
 import io.pekkoraft.testkit.invariant.CheckedSimulator;
+import io.pekkoraft.testkit.purity.HandlerPurity;
 import io.pekkoraft.testkit.search.Story;
 import io.pekkoraft.testkit.workload.ApplicationState;
 import io.pekkoraft.testkit.workload.SimulatedState;
@@ -262,6 +263,9 @@ public final class Cluster extends ClusterMembers {
 
   void replicate(@Nullable ReplicatedClients clients) {
     replicated = clients;
+    if (clients != null) {
+      HandlerPurity.check(clients.definition(), simulation.oversights());
+    }
   }
 
   /**
@@ -352,6 +356,7 @@ public final class Cluster extends ClusterMembers {
     ReplicatedClients next = new ReplicatedClients(definition, system);
     // This also reports a missing serializer before the member is down.
     int version = next.newStateMachine().newestVersion();
+    HandlerPurity.check(definition, simulation.oversights());
     step(
         "give %s another definition, up to version %d of %s"
             .formatted(

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -40,6 +40,9 @@ final class CarelessApplication {
   record FirstLine() implements Query<String>, CborSerializable {}
 
   static final class Diary extends Replicated<Lines> {
+    /** Gives each member another line, in a way that only a comparison of the members finds. */
+    private static final AtomicLong LINES = new AtomicLong();
+
     Diary() {
       super("diary");
     }
@@ -61,7 +64,7 @@ final class CarelessApplication {
           switch (write.text()) {
             case "throw" -> throw new NullPointerException("no line");
             case "refuse" -> throw new IllegalArgumentException("not this line");
-            case "random" -> UUID.randomUUID().toString();
+            case "random" -> "line " + LINES.incrementAndGet();
             default -> write.text();
           };
       return Update.of(

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,7 @@ public final class Oversights implements ApplicationErrors.Listener {
    */
   private final Deque<Seen> pending = new ArrayDeque<>();
 
+  private final List<Runnable> atEnd = new ArrayList<>();
   private final List<Expected<?>> expected = new ArrayList<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> unordered = new LinkedHashSet<>();
@@ -95,6 +97,15 @@ public final class Oversights implements ApplicationErrors.Listener {
     }
   }
 
+  /** Notes an error that counts only if the application has not handled it when the run ends. */
+  public void errorUnless(BooleanSupplier isHandled, String what, Throwable thrown) {
+    atEnd.add(() -> {
+      if (!isHandled.getAsBoolean()) {
+        error(what, thrown);
+      }
+    });
+  }
+
   /** Judges the errors since the last call. Returns the failure if one of them fails the run. */
   public @Nullable AssertionError judge() {
     for (Seen seen = pending.poll(); seen != null; seen = pending.poll()) {
@@ -129,6 +140,8 @@ public final class Oversights implements ApplicationErrors.Listener {
   public void finish(Runnable catchUp) {
     throwFailure();
     catchUp.run();
+    atEnd.forEach(Runnable::run);
+    atEnd.clear();
     throwFailure();
   }
 
