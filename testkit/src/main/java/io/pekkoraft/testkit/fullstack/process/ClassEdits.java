@@ -60,7 +60,7 @@ final class ClassEdits {
    */
   static byte[] insertSuperclass(byte[] file, Class<?> inserted, String factory) {
     ClassDesc added = ClassDesc.of(inserted.getName());
-    ClassDesc old = ClassDesc.of(inserted.getSuperclass().getName());
+    ClassDesc old = ClassFile.of().parse(file).superclass().orElseThrow().asSymbol();
     CodeTransform inConstructor =
         atConstructionOf(old, (code, _) -> code.invokespecial(added, INIT_NAME, MTD_void));
     CodeTransform elsewhere =

@@ -33,6 +33,19 @@ public interface InjectedProcess extends Executor {
    */
   void block(BooleanSupplier done, long ownNanos);
 
+  /**
+   * Notes that the running code registers a callback. Call the result just before the callback
+   * runs, and run the task that it returns just after.
+   */
+  Supplier<Runnable> watch(Object callback);
+
+  /**
+   * Notes that a callback has thrown.
+   *
+   * @param isSeen tells whether any code has looked at the failed stage by now
+   */
+  void threw(Object callback, Throwable thrown, BooleanSupplier isSeen);
+
   /** Returns the random numbers for Pekko's own choices, which follow from the seed. */
   Random random();
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * inside the simulation. A stage that no simulated process touches is an ordinary {@link
  * CompletableFuture}.
  */
-public class InjectedStage<T> extends CompletableFuture<T> {
+public class InjectedStage<T> extends InjectedCallbacks<T> {
   /**
    * The process that created or completed the first stage of this chain. A test can ask from
    * outside a process, and then only the completion shows that the chain is simulated.
@@ -41,7 +41,12 @@ public class InjectedStage<T> extends CompletableFuture<T> {
 
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
-    return hasSimulation() ? new InjectedStage<>(origin) : new CompletableFuture<>();
+    return hasSimulation() ? dependent(new InjectedStage<>(origin)) : new CompletableFuture<>();
+  }
+
+  @Override
+  protected @Nullable InjectedProcess runningProcess() {
+    return InjectedProcess.current();
   }
 
   /** Returns the process that simulates this stage for the caller, or null if there is none. */

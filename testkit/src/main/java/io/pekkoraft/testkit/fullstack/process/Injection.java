@@ -107,6 +107,8 @@ public final class Injection {
     Class<?> random = copy(InjectedRandom.class, scala);
     RANDOM.forEach(name -> seed(name, random));
 
+    copy(InjectedRun.class, scala);
+    copy(InjectedCallbacks.class, scala);
     Class<?> stage = copy(InjectedStage.class, scala);
     byte[] edited = ClassEdits.insertSuperclass(ClassEdits.read(scala, STAGE), stage, "create");
     new Trial(scala.getClassLoader()).verify(edited);

@@ -13,8 +13,10 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.dispatch.Mailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +39,10 @@ public final class MachineBoot {
   private final List<Runnable> frozen = new ArrayList<>();
   private final Wires wires;
   private final ProcessErrors errors = new ProcessErrors(this);
+  private final InjectedProcess process;
   private final Object injected;
+  private @Nullable ActorCell runningActor;
+  private long actorTurns;
   private @Nullable ParcelSerializer serializer;
   private boolean over;
   private boolean paused;
@@ -49,8 +54,8 @@ public final class MachineBoot {
     this.machine = machine;
     this.time = time;
     this.wires = new Wires(new Connected(), port);
-    this.injected =
-        Injection.adapt(new Injected(Objects.hash(machine.world().seed(), machine.name(), port)));
+    this.process = new Injected(Objects.hash(machine.world().seed(), machine.name(), port));
+    this.injected = Injection.adapt(process);
     time.processStarted();
   }
 
@@ -71,6 +76,20 @@ public final class MachineBoot {
   static @Nullable Object injectedOrNull() {
     MachineBoot running = CURRENT.get();
     return running == null ? null : running.injected;
+  }
+
+  InjectedProcess process() {
+    return process;
+  }
+
+  /** Returns the actor whose mailbox is being processed, or null during any other task. */
+  @Nullable ActorCell runningActor() {
+    return runningActor;
+  }
+
+  /** Returns how often an actor of this process has begun to run. */
+  long actorTurns() {
+    return actorTurns;
   }
 
   public Machine machine() {
@@ -122,6 +141,9 @@ public final class MachineBoot {
     MachineBoot outer = CURRENT.get();
     CURRENT.set(this);
     ApplicationErrors.Listener outerErrors = ApplicationErrors.listen(errors);
+    ActorCell outerActor = runningActor;
+    runningActor = code instanceof Mailbox mailbox ? mailbox.actor() : null;
+    actorTurns += runningActor == null ? 0 : 1;
     try {
       code.run();
     } catch (PowerLost lost) {
@@ -130,6 +152,7 @@ public final class MachineBoot {
         throw lost;
       }
     } finally {
+      runningActor = outerActor;
       CURRENT.set(outer);
       ApplicationErrors.listen(outerErrors);
     }
@@ -262,6 +285,16 @@ public final class MachineBoot {
         machine.world().problem(machine.name() + " has been blocked on a stage for ten minutes");
         machine.world().check();
       }
+    }
+
+    @Override
+    public Supplier<Runnable> watch(Object callback) {
+      return errors.watch(callback);
+    }
+
+    @Override
+    public void threw(Object callback, Throwable thrown, BooleanSupplier isSeen) {
+      errors.threw(callback, thrown, isSeen);
     }
 
     @Override

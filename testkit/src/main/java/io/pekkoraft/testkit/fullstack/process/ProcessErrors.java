@@ -1,13 +1,17 @@
 package io.pekkoraft.testkit.fullstack.process;
 
 import io.pekkoraft.callback.ApplicationErrors;
+import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.testkit.fullstack.Machine;
+import io.pekkoraft.testkit.purity.HandlerPurity;
 import io.pekkoraft.testkit.search.Oversights;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.Actor;
 import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorPath;
@@ -80,6 +84,64 @@ public final class ProcessErrors implements ApplicationErrors.Listener {
           .world()
           .story()
           .request(() -> machine.name() + " asks " + request, reply.toCompletableFuture());
+    }
+  }
+
+  @Override
+  public void starts(Object definition) {
+    if (oversights().isOn()) {
+      HandlerPurity.check((Replicated<?>) definition, this);
+    }
+  }
+
+  // --- callbacks
+
+  @Override
+  public <R> CompletionStage<R> watchingCallbacks(CompletionStage<R> reply) {
+    return oversights().isOn() && boot.time().isSimulationThread() ? WatchedReply.of(reply) : reply;
+  }
+
+  /** See {@link InjectedProcess#watch}. */
+  Supplier<Runnable> watch(Object callback) {
+    ActorCell actor = boot.runningActor();
+    if (actor == null || !oversights().isOn() || !ActorObjects.mayUseAny(callback)) {
+      return () -> () -> {};
+    }
+    return () -> {
+      // A stage that is already complete may run its callback at once, inside the actor.
+      if (actor.equals(boot.runningActor())) {
+        return () -> {};
+      }
+      ActorObjects before = new ActorObjects(callback);
+      long turns = boot.actorTurns();
+      return () -> {
+        // While a callback is blocked, the actor itself may make a change.
+        String changed = turns == boot.actorTurns() ? before.changedPartOf(actor) : null;
+        if (changed != null) {
+          raced(actor, callback, changed);
+        }
+      };
+    };
+  }
+
+  private void raced(ActorCell actor, Object callback, String changed) {
+    error(
+        "a callback has changed the actor " + actor.self().path().toStringWithoutAddress(),
+        new IllegalStateException(
+            ("a callback in %s has changed %s. In production it runs on another thread than the"
+                    + " actor. Send the result to the actor with context.pipeToSelf or context.ask")
+                .formatted(callback.getClass().getNestHost().getName(), changed)));
+  }
+
+  /** See {@link InjectedProcess#threw}. */
+  void threw(Object callback, Throwable thrown, BooleanSupplier isSeen) {
+    if (oversights().isOn() && !boot.isOver() && !UserRequests.isOfLibrary(callback.getClass())) {
+      oversights()
+          .errorUnless(
+              isSeen,
+              "in %s, a callback in %s threw, and no code looks at its stage"
+                  .formatted(boot.machine().name(), callback.getClass().getNestHost().getName()),
+              thrown);
     }
   }
 

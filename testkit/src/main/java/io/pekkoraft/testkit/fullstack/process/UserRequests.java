@@ -86,20 +86,12 @@ public final class UserRequests {
 
   private static @Nullable PromiseActorRef askOf(Object message, @Nullable ActorRef sender) {
     for (Field field : REFERENCES.get(message.getClass())) {
-      if (read(field, message) instanceof ActorRefAdapter<?> replyTo
+      if (ActorObjects.read(field, message) instanceof ActorRefAdapter<?> replyTo
           && replyTo.classicRef() instanceof PromiseActorRef ask) {
         return ask;
       }
     }
     return sender instanceof PromiseActorRef ask && !isOfLibrary(message.getClass()) ? ask : null;
-  }
-
-  private static @Nullable Object read(Field field, Object message) {
-    try {
-      return field.get(message);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException("cannot read " + field, e);
-    }
   }
 
   private static @Nullable Object outcome(PromiseActorRef ask) {
