@@ -13,16 +13,14 @@ import io.pekkoraft.replicated.ReplicatedInternals.Origin;
 import io.pekkoraft.replicated.Update;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a command handler or an empty state that depends on a clock, a random number, the locale,
@@ -83,14 +81,14 @@ public final class HandlerPurity {
 
   /** Returns the flags of an object and the classes of its other fields, which select its code. */
   private static List<?> variant(Object real) {
-    return Stream.<Class<?>>iterate(real.getClass(), type -> type != null, Class::getSuperclass)
-        .flatMap(type -> Arrays.stream(type.getDeclaredFields()))
-        .map(field -> Heap.realValue(real, field))
-        .map(value -> value == null || value instanceof Boolean ? value : value.getClass())
-        .collect(
-            () -> new ArrayList<@Nullable Object>(List.of(real.getClass())),
-            List::add,
-            List::addAll);
+    List<Object> parts = new ArrayList<>(List.of(real.getClass()));
+    for (Class<?> type = real.getClass(); type != null; type = type.getSuperclass()) {
+      for (Field field : type.getDeclaredFields()) {
+        Object value = Heap.realValue(real, field);
+        parts.add(value == null ? "" : value instanceof Boolean ? value : value.getClass());
+      }
+    }
+    return parts;
   }
 
   private Optional<String> analyze(Replicated<?> definition, List<Origin> origins) {

@@ -29,13 +29,13 @@ import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,7 +92,7 @@ final class MethodRun {
 
   Instance instanceAt(int at, @Nullable Class<?> type, boolean isExact) {
     return instances.computeIfAbsent(
-        Arrays.asList(at, type, isExact), _ -> new Instance(type, isExact));
+        List.of(at, Optional.ofNullable(type), isExact), _ -> new Instance(type, isExact));
   }
 
   /** Returns all that the method may return, for these operands and those of earlier calls. */
