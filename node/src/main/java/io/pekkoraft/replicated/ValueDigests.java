@@ -5,6 +5,8 @@ import io.pekkoraft.machine.ChangedByReaderException;
 import io.pekkoraft.machine.ComparedByValue;
 import io.pekkoraft.values.ValueClass;
 import io.pekkoraft.values.ValueDigest;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +52,9 @@ final class ValueDigests implements ComparedByValue {
     for (AgendaChange change : changes) {
       long digest =
           switch (change) {
-            case AgendaChange.StartTimer start ->
-                ofTimer(start.name(), start.after().getSeconds(), start.after().getNano());
+            case AgendaChange.StartTimer start -> ofTimer(start.name(), start.after());
             case AgendaChange.StartTimerAt start ->
-                -ofTimer(start.name(), start.time().getEpochSecond(), start.time().getNano());
+                -ofTimer(start.name(), Instant.EPOCH.until(start.time()));
             case AgendaChange.CancelTimer cancel -> cancel.name().hashCode();
             case AgendaChange.RequestEffect _ -> 0;
           };
@@ -61,8 +62,8 @@ final class ValueDigests implements ComparedByValue {
     }
   }
 
-  private static long ofTimer(String name, long seconds, int nanos) {
-    return (31L * name.hashCode() + seconds) * 1_000_000_007 + nanos;
+  private static long ofTimer(String name, Duration time) {
+    return (31L * name.hashCode() + time.toSeconds()) * 1_000_000_007 + time.toNanosPart();
   }
 
   @Override

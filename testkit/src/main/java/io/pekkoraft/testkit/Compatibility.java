@@ -24,10 +24,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * }</pre>
  *
  * <p>The first run writes the file, which you keep in version control. For each version it has the
- * serialized examples, their replies and the states that they lead to, and it has the shapes of the
- * types that Jackson serializes. Every later run checks both directions: the recorded commands and
- * states must load and give the same results, and the recorded code must be able to read what this
- * code writes before its version is in force.
+ * serialized examples, their replies, timers and effects, and the states that they lead to, and it
+ * has the shapes of the types that Jackson serializes. Every later run checks both directions: the
+ * recorded commands and states must load and give the same results, and the recorded code must be
+ * able to read what this code writes before its version is in force.
  *
  * <p>The check also fails if the file lacks a version, an example or a field that is safe to add.
  * Run the test once with {@code -Draft.compatibility=write} to add them. A change that is safe only
@@ -35,8 +35,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * accepts it. A run that writes the file always fails, so that a build server never passes by
  * writing its own.
  *
- * <p>The check cannot see an edit that no recorded example reaches, or the shapes of the types that
- * a serializer other than Jackson writes. {@code docs/replicated-state.md} has the details.
+ * <p>The check cannot see an edit that no recorded example reaches. A type whose shape it cannot
+ * see, such as one that Jackson does not write, fails until you accept its name. {@code
+ * docs/replicated-state.md} has the details.
  */
 @StableApi
 public final class Compatibility {
