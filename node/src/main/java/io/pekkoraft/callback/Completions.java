@@ -25,17 +25,17 @@ public final class Completions implements Extension {
       };
 
   private final boolean isDirect;
+  private final Executor pool;
   private final Executor executor;
 
   private Completions(ActorSystem<?> system) {
     Config config = system.settings().config();
     isDirect = config.getBoolean("pekko-raft.direct-completion");
-    executor =
-        new CallbackQueue(
-            system
-                .dispatchers()
-                .lookup(DispatcherSelector.fromConfig("pekko-raft.callback-dispatcher")),
-            config.getInt("pekko-raft.max-callback-threads"));
+    pool =
+        system
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig("pekko-raft.callback-dispatcher"));
+    executor = newExecutor(config.getInt("pekko-raft.max-callback-threads"));
   }
 
   /** Returns the actor system's instance. Look it up once, not for each request. */
@@ -83,6 +83,11 @@ public final class Completions implements Extension {
    */
   public Executor executor() {
     return executor;
+  }
+
+  /** Returns an executor like {@link #executor}, whose tasks do not count against its limit. */
+  public Executor newExecutor(int maxThreads) {
+    return new CallbackQueue(pool, maxThreads);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.pekkoraft.machine;
 
+import io.pekkoraft.machine.SoftLimit.Size;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time of day, the tokens and the timers of a replicated state. Unlike a timer of the byte API,
@@ -17,10 +19,11 @@ import java.util.function.Consumer;
  */
 final class Agenda {
   private static final Duration POSTPONEMENT = Duration.ofSeconds(1);
+  private static final long MAX_TIMER_BYTES = 64L << 20;
 
   /** A timer that is due. */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-  record Due(String name, byte[] command) {}
+  private record Due(String name, byte[] command) {}
 
   private final AgreedTime time;
   private final TimerTable byLogTime;
@@ -29,10 +32,16 @@ final class Agenda {
   /** The command of each timer in either table. */
   private final Map<String, byte[]> commands = new LinkedHashMap<>();
 
-  private final SoftLimit timerLimit = new SoftLimit(TimerTable.MAX_TIMERS);
-  private final SoftLimit effectLimit = new SoftLimit(EffectTable.MAX_EFFECTS);
+  private final SoftLimit timerLimit =
+      new SoftLimit(new Size(TimerTable.MAX_TIMERS, MAX_TIMER_BYTES));
+  private final SoftLimit effectLimit =
+      new SoftLimit(new Size(EffectTable.MAX_EFFECTS, EffectTable.MAX_BYTES));
   private final TableLimits noLimits = new TableLimits();
+  private long commandBytes;
   private long lastToken;
+
+  /** The timer whose command is being applied. It counts against the limit until then. */
+  private @Nullable Due firing;
 
   Agenda() {
     this(new AgreedTime(), new TimerTable(), new TimerTable());
@@ -89,35 +98,60 @@ final class Agenda {
         : Math.min(byLogTime.dueNanos(), time.logTimeOf(byTimeOfDay.dueNanos()));
   }
 
-  /** Removes the timer that is due next. */
-  Due takeFirst() {
+  /** Removes the timer that is due next, and passes its name to the state machine. */
+  void fireFirst(Consumer<String> machine) {
     String name = (byLogTime.dueNanos() == dueNanos() ? byLogTime : byTimeOfDay).takeFirst();
-    return new Due(name, Objects.requireNonNull(commands.remove(name)));
+    firing = new Due(name, Objects.requireNonNull(commands.get(name)));
+    cancel(name);
+    machine.accept(name);
+    firing = null;
   }
 
-  void postpone(Due timer, long logTimeNanos) {
-    commands.put(timer.name(), timer.command());
+  byte[] dueCommand() {
+    return Objects.requireNonNull(firing).command();
+  }
+
+  void postpone(long logTimeNanos) {
+    Due timer = Objects.requireNonNull(firing);
+    put(timer.name(), timer.command());
     byLogTime.start(timer.name(), POSTPONEMENT, logTimeNanos, noLimits);
   }
 
+  private void put(String name, byte[] command) {
+    commands.put(name, command);
+    commandBytes += command.length;
+  }
+
   private void cancel(String name) {
-    commands.remove(name);
+    byte[] command = commands.remove(name);
+    commandBytes -= command == null ? 0 : command.length;
     byLogTime.cancel(name);
     byTimeOfDay.cancel(name);
   }
 
   // --- what handlers ask for
 
+  private Size timersBefore() {
+    return firing == null
+        ? new Size(commands.size(), commandBytes)
+        : new Size(commands.size() + 1, commandBytes + firing.command().length);
+  }
+
+  /** A command that adds a timer when a client sends it may only restart one when it fires. */
+  private String kindOf(String commandClass) {
+    return firing == null ? commandClass : "timer " + commandClass;
+  }
+
   String lackOfRoom(String commandClass, EffectTable effects) {
-    boolean lacksTimers = timerLimit.refuses(commandClass, commands.size());
-    boolean lacksEffects = effectLimit.refuses(commandClass, effects.size());
+    boolean lacksTimers = timerLimit.refuses(kindOf(commandClass), timersBefore());
+    boolean lacksEffects = effectLimit.refuses(kindOf(commandClass), effects.size());
     if (lacksTimers) {
-      return "%d timers are running, which is the limit: try again when some have fired or been cancelled"
-          .formatted(TimerTable.MAX_TIMERS);
+      return "the timers have reached their limit of %d, or of %d MiB: try again when some have fired or been cancelled"
+          .formatted(TimerTable.MAX_TIMERS, MAX_TIMER_BYTES >> 20);
     }
     return lacksEffects
-        ? "%d effects are waiting, which is the limit: try again when some are done, and see raft health for those that fail"
-            .formatted(EffectTable.MAX_EFFECTS)
+        ? "the waiting effects have reached their limit of %d, or of %d MiB: try again when some are done, and see raft health for those that fail"
+            .formatted(EffectTable.MAX_EFFECTS, EffectTable.MAX_BYTES >> 20)
         : "";
   }
 
@@ -132,18 +166,18 @@ final class Agenda {
       boolean hasTimestamp,
       EffectTable effects,
       Consumer<byte[]> request) {
-    int timersBefore = commands.size();
-    int effectsBefore = effects.size();
+    Size timersBefore = timersBefore();
+    Size effectsBefore = effects.size();
     for (AgendaChange change : changes) {
       switch (change) {
         case AgendaChange.StartTimer(String name, Duration after, byte[] command) -> {
           cancel(name);
-          commands.put(name, command);
+          put(name, command);
           byLogTime.start(name, after, hasTimestamp ? logTimeNanos : TimerTable.UNKNOWN, noLimits);
         }
         case AgendaChange.StartTimerAt(String name, Instant at, byte[] command) -> {
           cancel(name);
-          commands.put(name, command);
+          put(name, command);
           Duration after = now(logTimeNanos).until(at);
           byTimeOfDay.start(name, after, time.nanosAt(logTimeNanos), noLimits);
         }
@@ -151,8 +185,8 @@ final class Agenda {
         case AgendaChange.RequestEffect(byte[] effect) -> request.accept(effect);
       }
     }
-    timerLimit.applied(commandClass, timersBefore, commands.size());
-    effectLimit.applied(commandClass, effectsBefore, effects.size());
+    timerLimit.applied(kindOf(commandClass), timersBefore, new Size(commands.size(), commandBytes));
+    effectLimit.applied(kindOf(commandClass), effectsBefore, effects.size());
   }
 
   // --- snapshots
@@ -175,7 +209,7 @@ final class Agenda {
   static Agenda read(DataInputStream in) throws IOException {
     Agenda agenda = new Agenda(AgreedTime.read(in), TimerTable.read(in), TimerTable.read(in));
     for (int count = in.readInt(); count > 0; count--) {
-      agenda.commands.put(in.readUTF(), in.readNBytes(in.readInt()));
+      agenda.put(in.readUTF(), in.readNBytes(in.readInt()));
     }
     agenda.timerLimit.read(in);
     agenda.effectLimit.read(in);

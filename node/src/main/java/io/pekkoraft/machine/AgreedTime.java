@@ -1,5 +1,6 @@
 package io.pekkoraft.machine;
 
+import io.pekkoraft.log.GroupIdentity;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,17 +14,22 @@ import java.io.IOException;
  * majority has not passed the upper one. Any majority includes a right clock, so the right offset
  * lies between the bounds, and moving the offset to the nearer bound only brings it closer. It
  * moves up at once. It moves down more slowly than the log time passes, so their sum still grows.
+ *
+ * <p>A restored or recovered group sets the time anew. That is the remedy if wrong clocks have
+ * moved it far ahead.
  */
 final class AgreedTime {
   /** While the time is ahead of the clocks, it loses one part in this many. */
   private static final int SLOWING = 10;
 
-  private boolean isSet;
+  /** The term of the last bounds, or 0 if there have been none. */
+  private long term;
+
   private long offsetNanos;
   private long wantedOffsetNanos;
 
   boolean isSet() {
-    return isSet;
+    return term != 0;
   }
 
   /** Returns the nanoseconds since 1970 at the present log time. */
@@ -40,24 +46,26 @@ final class AgreedTime {
     offsetNanos = Math.max(wantedOffsetNanos, offsetNanos - byNanos / SLOWING);
   }
 
-  void bound(long lowestOffsetNanos, long highestOffsetNanos) {
+  void bound(long inTerm, long lowestOffsetNanos, long highestOffsetNanos) {
+    if (!isSet() || inTerm / GroupIdentity.TERMS != term / GroupIdentity.TERMS) {
+      offsetNanos = lowestOffsetNanos;
+      wantedOffsetNanos = lowestOffsetNanos;
+    }
     wantedOffsetNanos =
-        isSet
-            ? Math.max(lowestOffsetNanos, Math.min(wantedOffsetNanos, highestOffsetNanos))
-            : lowestOffsetNanos;
+        Math.max(lowestOffsetNanos, Math.min(wantedOffsetNanos, highestOffsetNanos));
     offsetNanos = Math.max(offsetNanos, wantedOffsetNanos);
-    isSet = true;
+    term = inTerm;
   }
 
   void write(DataOutputStream out) throws IOException {
-    out.writeBoolean(isSet);
+    out.writeLong(term);
     out.writeLong(offsetNanos);
     out.writeLong(wantedOffsetNanos);
   }
 
   static AgreedTime read(DataInputStream in) throws IOException {
     AgreedTime time = new AgreedTime();
-    time.isSet = in.readBoolean();
+    time.term = in.readLong();
     time.offsetNanos = in.readLong();
     time.wantedOffsetNanos = in.readLong();
     return time;

@@ -59,8 +59,8 @@ final class EffectTable {
     return waiting.isEmpty();
   }
 
-  int size() {
-    return waiting.size();
+  SoftLimit.Size size() {
+    return new SoftLimit.Size(waiting.size(), bytes);
   }
 
   /**

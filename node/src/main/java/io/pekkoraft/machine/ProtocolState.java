@@ -14,7 +14,6 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,7 +173,7 @@ public final class ProtocolState {
     boolean hasTimestamp = asked.logTimeNanos() != SessionEntry.UNKNOWN;
     Call call = new Call(isSkipped ? null : machine, entry, hasTimestamp);
     if (asked.request() instanceof SessionRequest.TimeOfDay(long lowest, long highest)) {
-      agenda.time().bound(lowest, highest); // first, because the timers below read the time
+      agenda.time().bound(entry.term(), lowest, highest); // before the timers read the time
     }
     if (hasTimestamp) {
       long beforeNanos = logTimeNanos;
@@ -236,9 +235,7 @@ public final class ProtocolState {
       } else if (timers.dueNanos() == nextEndNanos()) {
         call.timer(timers.takeFirst());
       } else {
-        Agenda.Due due = agenda.takeFirst();
-        call.due = due;
-        call.timer(due.name());
+        agenda.fireFirst(call::timer);
       }
     }
   }
@@ -248,7 +245,6 @@ public final class ProtocolState {
     private final @Nullable MachineAdapter machine;
     private final LogEntry entry;
     private final boolean hasTimestamp;
-    private Agenda.@Nullable Due due;
     private long session;
     private boolean isOver;
 
@@ -362,12 +358,12 @@ public final class ProtocolState {
 
     @Override
     public byte[] dueCommand() {
-      return Objects.requireNonNull(due).command();
+      return agenda.dueCommand();
     }
 
     @Override
     public void postpone() {
-      agenda.postpone(Objects.requireNonNull(due), logTimeNanos);
+      agenda.postpone(logTimeNanos);
     }
 
     @Override

@@ -11,35 +11,37 @@ import java.util.TreeSet;
  *
  * <p>Only its handler knows what a command adds, and a handler that has changed the state in place
  * cannot be undone. So the command that fills the table is applied whole. Further commands of its
- * class are refused before their handler runs, until there is room again. Commands that add
- * nothing, such as those that release something, go on. Each class can exceed the limit by one
- * command.
+ * kind are refused before their handler runs, until there is room again. Commands that add nothing,
+ * such as those that release something, go on. Each kind can exceed the limit by one command.
  */
 final class SoftLimit {
-  private final int limit;
+  record Size(int count, long bytes) {}
+
+  private final Size limit;
   private final SortedSet<String> fillers = new TreeSet<>();
 
-  SoftLimit(int limit) {
+  SoftLimit(Size limit) {
     this.limit = limit;
   }
 
-  boolean refuses(String commandClass, int size) {
-    if (size < limit) {
+  boolean refuses(String kind, Size size) {
+    if (size.count < limit.count && size.bytes < limit.bytes) {
       fillers.clear();
     }
-    return fillers.contains(commandClass);
+    return fillers.contains(kind);
   }
 
-  void applied(String commandClass, int sizeBefore, int size) {
-    if (size >= limit && size > sizeBefore) {
-      fillers.add(commandClass);
+  void applied(String kind, Size before, Size size) {
+    if ((size.count >= limit.count && size.count > before.count)
+        || (size.bytes >= limit.bytes && size.bytes > before.bytes)) {
+      fillers.add(kind);
     }
   }
 
   void write(DataOutputStream out) throws IOException {
     out.writeInt(fillers.size());
-    for (String commandClass : fillers) {
-      out.writeUTF(commandClass);
+    for (String kind : fillers) {
+      out.writeUTF(kind);
     }
   }
 

@@ -32,51 +32,50 @@ final class ChangeSignal {
     /** Returns how long the watch goes on while the group does not answer. */
     Duration patience();
 
-    /**
-     * @param index an entry that includes the change
-     */
-    void changed(long index);
+    void changed();
 
     /** Reports that the group has not answered for this long. The watch stays registered. */
     void unanswered(Outcome why, long nanos);
+  }
+
+  /**
+   * @param generation changes whenever the state may have changed
+   * @param index an entry that includes all changes of that generation
+   * @param epoch the epoch to which the index belongs
+   */
+  record Position(long generation, long index, long epoch) {
+    static final Position NONE = new Position(0, 0, 0);
   }
 
   private final PatientClient client;
   private final ClientScheduler scheduler;
   private final Set<Listener> waiting = new LinkedHashSet<>();
   private boolean isReading;
-  private long generation;
   private byte[] count = {};
-  private long index;
-
-  /** The epoch to which {@link #index} belongs. */
-  private long epoch;
+  private Position position = Position.NONE;
 
   ChangeSignal(PatientClient client, ClientScheduler scheduler) {
     this.client = client;
     this.scheduler = scheduler;
   }
 
-  /** Returns a number that changes whenever the state may have changed. */
-  synchronized long generation() {
-    return generation;
+  synchronized Position position() {
+    return position;
   }
 
   /** Calls the listener once, when the generation differs from the given one. */
   void await(long seenGeneration, Listener listener) {
     boolean hasChanged;
     boolean begins;
-    long changedIndex;
     synchronized (this) {
-      hasChanged = generation != seenGeneration;
-      changedIndex = index;
+      hasChanged = position.generation != seenGeneration;
       begins = !hasChanged && waiting.add(listener) && !isReading;
       isReading |= begins;
     }
     if (hasChanged) {
-      listener.changed(changedIndex);
+      listener.changed();
     } else if (begins) {
-      read(changedIndex != 0);
+      read(seenGeneration != 0);
     }
   }
 
@@ -101,8 +100,8 @@ final class ChangeSignal {
       if (!isReading) {
         return;
       }
-      if (waits && epoch == presentEpoch) {
-        consistency = ReadConsistency.notBefore(index + 1);
+      if (waits && position.epoch == presentEpoch) {
+        consistency = ReadConsistency.notBefore(position.index + 1);
       } else {
         consistency = ReadConsistency.linearizable();
         Duration patience =
@@ -136,16 +135,16 @@ final class ChangeSignal {
     }
     List<Listener> woken = List.of();
     synchronized (this) {
-      index = answered.index();
-      epoch = inEpoch;
-      if (!Arrays.equals(count, answered.answer())) {
+      boolean hasChanged = !Arrays.equals(count, answered.answer());
+      position =
+          new Position(position.generation + (hasChanged ? 1 : 0), answered.index(), inEpoch);
+      if (hasChanged) {
         count = answered.answer();
-        generation++;
         woken = List.copyOf(waiting);
         waiting.clear();
       }
     }
-    woken.forEach(listener -> listener.changed(answered.index()));
+    woken.forEach(Listener::changed);
     read(true);
   }
 
@@ -163,7 +162,7 @@ final class ChangeSignal {
   }
 
   /** Reports a failure to all watches that wait. {@link Long#MAX_VALUE} ends each of them. */
-  void tell(Outcome why, long nanos) {
+  private void tell(Outcome why, long nanos) {
     List<Listener> told;
     synchronized (this) {
       told = List.copyOf(waiting);

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.ToIntFunction;
 
 /**
@@ -51,18 +52,18 @@ final class CollectingContext implements HandlerContext {
   @Override
   public void startTimer(String name, Duration after, Command<?> command) {
     Objects.requireNonNull(after, "after");
-    add(new AgendaChange.StartTimer(checked(name), after, ofTimer(command)));
+    add(new AgendaChange.StartTimer(stored(name), after, ofTimer(command)));
   }
 
   @Override
   public void startTimerAt(String name, Instant time, Command<?> command) {
     Objects.requireNonNull(time, "time");
-    add(new AgendaChange.StartTimerAt(checked(name), time, ofTimer(command)));
+    add(new AgendaChange.StartTimerAt(stored(name), time, ofTimer(command)));
   }
 
   @Override
   public void cancelTimer(String name) {
-    add(new AgendaChange.CancelTimer(Objects.requireNonNull(name, "name")));
+    add(new AgendaChange.CancelTimer(stored(name)));
   }
 
   @Override
@@ -91,14 +92,10 @@ final class CollectingContext implements HandlerContext {
     return since != 0 && since <= version;
   }
 
-  private static String checked(String name) {
-    int bytes = name.getBytes(UTF_8).length;
-    if (bytes > AgendaChange.MAX_NAME_BYTES) {
-      throw new IllegalArgumentException(
-          "the name of a timer has at most %d bytes, not %d"
-              .formatted(AgendaChange.MAX_NAME_BYTES, bytes));
-    }
-    return name;
+  /** A name often includes a user's text, so one that the table cannot hold stands for its hash. */
+  private static String stored(String name) {
+    byte[] bytes = name.getBytes(UTF_8);
+    return bytes.length <= AgendaChange.MAX_NAME_BYTES ? name : "#" + UUID.nameUUIDFromBytes(bytes);
   }
 
   private void add(AgendaChange change) {

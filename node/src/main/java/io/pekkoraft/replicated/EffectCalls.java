@@ -1,22 +1,22 @@
 package io.pekkoraft.replicated;
 
 import io.pekkoraft.api.Effect;
+import io.pekkoraft.callback.Completions;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /** Calls the handlers of effects away from the state machine's thread, so that they may block. */
 record EffectCalls(Handlers<?> handlers, SerializedValues values, Executor executor) {
 
+  /** Twice the places of the member's effects, because an overdue effect gives up its place. */
+  private static final int MAX_THREADS = 256;
+
   static EffectCalls of(Handlers<?> handlers, SerializedValues values, ActorSystem<?> system) {
-    return new EffectCalls(
-        handlers,
-        values,
-        task -> system.dispatchers().lookup(DispatcherSelector.blocking()).execute(task));
+    return new EffectCalls(handlers, values, Completions.of(system).newExecutor(MAX_THREADS));
   }
 
   CompletionStage<?> start(Effect effect, int version) {

@@ -28,14 +28,15 @@ public interface HandlerContext {
   /**
    * Returns the time at which the leader accepted the command. It is the same on all members and in
    * every replay, and never goes back. It follows the clocks of a majority of the voters, so one
-   * wrong clock among three does not move it.
+   * wrong clock among three does not move it. A restore or a recovery sets it anew, by the clock of
+   * the one member that the group then has.
    */
   Instant now();
 
   /**
    * Returns a number that is greater than that of every earlier command, such as a fencing token
-   * for a claim. Unlike a counter in the state, it also grows across a restore, unless most clocks
-   * were set back.
+   * for a claim. Unlike a counter in the state, it also grows across a restore, unless the clock of
+   * the restored member is behind.
    */
   long token();
 
@@ -44,9 +45,8 @@ public interface HandlerContext {
    * same name, and the reply to its command is dropped. It is never early, whatever the clocks say.
    * Time without a leader does not count, so it can be late after a failover.
    *
-   * @param name at most 255 bytes of UTF-8
-   * @throws IllegalArgumentException if the name is too long, or the command has no serializer or
-   *     no handler in the version that is in force
+   * @throws IllegalArgumentException if the command has no serializer or no handler in the version
+   *     that is in force
    */
   void startTimer(String name, Duration after, Command<?> command);
 

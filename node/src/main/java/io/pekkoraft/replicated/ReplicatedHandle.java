@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
@@ -188,12 +188,22 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     } catch (UnserializableException e) {
       return Source.failed(rejection(type, e));
     }
-    return Source.unfoldResourceAsync(
-        () -> CompletableFuture.completedFuture(watches.open(bytes, timeout)),
-        watch -> watch.next().thenApply(outcome -> Optional.of(this.<R>answer(type, outcome))),
-        watch -> {
-          watch.end(Refusals.HANDLE_CLOSED);
-          return CompletableFuture.completedFuture(Done.done());
+    return Source.lazySource(() -> this.<R>answersOf(type, watches.open(bytes, timeout)))
+        .mapMaterializedValue(started -> NotUsed.notUsed());
+  }
+
+  /** The source has no buffer, in which old answers would wait for a slow reader. */
+  private <R> Source<R, NotUsed> answersOf(Class<?> type, Watches.Watch watch) {
+    return Source.unfoldAsync(
+            watch,
+            same ->
+                watch
+                    .next()
+                    .thenApply(
+                        outcome -> Optional.of(Pair.create(watch, this.<R>answer(type, outcome)))))
+        .watchTermination((none, done) -> {
+          var unused = done.whenComplete((end, failure) -> watch.end(Refusals.HANDLE_CLOSED));
+          return none;
         });
   }
 

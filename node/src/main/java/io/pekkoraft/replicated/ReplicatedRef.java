@@ -74,8 +74,9 @@ public interface ReplicatedRef<S> extends AutoCloseable {
   /**
    * Emits the answer to a query, and then the answer again whenever it has changed. The first
    * answer includes every command confirmed before the stream started, and no answer is older than
-   * the one before it. Changes may be merged: a slow reader gets the latest answer. The stream sees
-   * the same answer twice only if the serializer writes it differently.
+   * the one before it, unless the group is restored. Changes may be merged: a slow reader gets the
+   * latest answer. The stream sees the same answer twice only if the serializer writes it
+   * differently.
    *
    * <p>The stream goes on through elections. It fails with a {@link RaftRequestException} if the
    * query fails, the handle is closed, or the group has not answered for this handle's timeout. A

@@ -10,7 +10,10 @@ import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.message.Refusals;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -24,25 +27,39 @@ final class Watches {
   /** The limit on the reads of all watches, which leaves room for the handle's other requests. */
   private static final int READS_AT_ONCE = 64;
 
+  private static final Outcome ENDED =
+      new Outcome.Rejected("the actor system has ended", Outcome.Cause.CLOSED);
+
   private final PatientClient client;
   private final ClientScheduler scheduler;
   private final ChangeSignal signal;
-  private final Queue<Runnable> queued = new ArrayDeque<>();
+  private final Set<Watch> open = new LinkedHashSet<>();
+
+  /** The watches that wait for a place to read. */
+  private final Queue<Watch> queued = new ArrayDeque<>();
+
   private int reading;
   private boolean isStarting;
-  private volatile boolean isClosed;
+
+  /** When the queued watches were last told that a read has failed. */
+  private long toldNanos;
 
   Watches(PatientClient client, ClientScheduler scheduler) {
     this.client = client;
     this.scheduler = scheduler;
     this.signal = new ChangeSignal(client, scheduler);
+    this.toldNanos = scheduler.monotonicNanos();
   }
 
   /**
+   * Returns a watch, which the caller must {@linkplain Watch#end end}.
+   *
    * @param patience how long the watch goes on while the group does not answer
    */
-  Watch open(byte[] query, Duration patience) {
-    return new Watch(query, RequestQueue.bounded(patience));
+  synchronized Watch open(byte[] query, Duration patience) {
+    Watch watch = new Watch(query, RequestQueue.bounded(patience));
+    open.add(watch);
+    return watch;
   }
 
   /**
@@ -54,7 +71,14 @@ final class Watches {
     Watch watch = open(query, timeout);
     CompletableFuture<ReadOutcome> last = new CompletableFuture<>();
     Outcome late = new Outcome.TimedOut(timeout);
-    scheduler.completeAfter(last, watch.patience, () -> new ReadOutcome.Refused(late));
+    long begunNanos = scheduler.monotonicNanos();
+    long halfNanos = watch.patience.toNanos() / 2;
+    scheduler.completeAfter(
+        last,
+        watch.patience,
+        () ->
+            new ReadOutcome.Refused(
+                scheduler.monotonicNanos() - begunNanos < halfNanos ? ENDED : late));
     var unused = last.whenComplete((outcome, thrown) -> watch.end(late));
     test(watch, isLast, last);
     return scheduler.handOver(last);
@@ -78,10 +102,13 @@ final class Watches {
             });
   }
 
-  /** Ends all watches. The client must be closed already, so that it refuses their reads. */
+  /** Ends all watches. The client must be closed already, so that it refuses those that follow. */
   void close() {
-    isClosed = true;
-    signal.tell(Refusals.HANDLE_CLOSED, Long.MAX_VALUE);
+    List<Watch> ending;
+    synchronized (this) {
+      ending = List.copyOf(open);
+    }
+    ending.forEach(watch -> watch.end(Refusals.HANDLE_CLOSED));
   }
 
   /** Starts the reads that have a place. A read may end at once, so this loop must not recurse. */
@@ -92,22 +119,15 @@ final class Watches {
       }
       isStarting = true;
     }
-    for (Runnable read = nextRead(); read != null; read = nextRead()) {
-      read.run();
+    for (Watch watch = nextReader(); watch != null; watch = nextReader()) {
+      watch.read();
     }
   }
 
-  private synchronized @Nullable Runnable nextRead() {
+  private synchronized @Nullable Watch nextReader() {
     isStarting = reading < READS_AT_ONCE && !queued.isEmpty();
     reading += isStarting ? 1 : 0;
     return isStarting ? queued.remove() : null;
-  }
-
-  private void inTurn(Runnable read) {
-    synchronized (this) {
-      queued.add(read);
-    }
-    startReads();
   }
 
   private void readEnded() {
@@ -117,6 +137,20 @@ final class Watches {
     startReads();
   }
 
+  /** Lets the queued watches give up in time, although more patient ones have all places. */
+  private void tellQueued(Outcome why) {
+    long now = scheduler.monotonicNanos();
+    List<Watch> told;
+    synchronized (this) {
+      if (now - toldNanos < ChangeSignal.RETRY_AFTER.toNanos()) {
+        return;
+      }
+      toldNanos = now;
+      told = List.copyOf(queued);
+    }
+    told.forEach(watch -> watch.unanswered(why, now - watch.sinceNanos));
+  }
+
   /** One reader's watch. It does one thing at a time: it reads, pauses, or waits for the signal. */
   final class Watch implements ChangeSignal.Listener {
     private final byte[] query;
@@ -124,9 +158,15 @@ final class Watches {
     private volatile CompletableFuture<ReadOutcome> next = new CompletableFuture<>();
     private volatile @Nullable Outcome ending;
     private volatile @Nullable Long answerHash;
-    private volatile long generation;
-    private volatile long index;
-    private volatile long epoch;
+
+    /** The signal's generation at the last read, with the index and the epoch of its answer. */
+    private volatile ChangeSignal.Position seen = ChangeSignal.Position.NONE;
+
+    /** Whether the next read may rely on the indexes, instead of asking a majority. */
+    private volatile boolean followsSignal;
+
+    /** When the first of the reads was queued that have failed in a row. */
+    private volatile long sinceNanos;
 
     private Watch(byte[] query, Duration patience) {
       this.query = query;
@@ -141,7 +181,8 @@ final class Watches {
       CompletableFuture<ReadOutcome> wanted = new CompletableFuture<>();
       next = wanted;
       if (answerHash == null) {
-        read(ReadConsistency.linearizable(), scheduler.monotonicNanos());
+        sinceNanos = scheduler.monotonicNanos();
+        enqueue(false);
       } else {
         awaitChange();
       }
@@ -151,16 +192,24 @@ final class Watches {
     /** Refuses the answer that is wanted now, and any later one. */
     void end(Outcome why) {
       ending = why;
-      next.complete(new ReadOutcome.Refused(why));
+      synchronized (Watches.this) {
+        open.remove(this);
+      }
       signal.remove(this);
+      next.complete(new ReadOutcome.Refused(why));
+    }
+
+    private boolean hasEnded() {
+      Outcome why = ending;
+      if (why != null) {
+        end(why); // again, because another thread may have ended it just before it went on
+      }
+      return why != null;
     }
 
     private void awaitChange() {
-      signal.await(generation, this);
-      Outcome why = isClosed ? Refusals.HANDLE_CLOSED : ending;
-      if (why != null) { // another thread may have ended the watch before it was registered
-        end(why);
-      }
+      signal.await(seen.generation(), this);
+      var unused = hasEnded();
     }
 
     @Override
@@ -169,13 +218,9 @@ final class Watches {
     }
 
     @Override
-    public void changed(long changedIndex) {
-      // Another member may answer, so the index keeps the watch from going back in time.
-      read(
-          epoch == client.underlying().epoch()
-              ? ReadConsistency.notBefore(Math.max(index, changedIndex))
-              : ReadConsistency.linearizable(),
-          scheduler.monotonicNanos());
+    public void changed() {
+      sinceNanos = scheduler.monotonicNanos();
+      enqueue(true);
     }
 
     @Override
@@ -185,52 +230,73 @@ final class Watches {
       }
     }
 
-    private void read(ReadConsistency consistency, long sinceNanos) {
-      inTurn(() -> {
-        if (next.isDone()) {
-          readEnded();
-          return;
-        }
-        generation = signal.generation();
-        epoch = client.underlying().epoch();
-        var unused =
-            client
-                .read(query, consistency, signal.timeout(patience, sinceNanos))
-                .thenAccept(outcome -> {
-                  readEnded();
-                  ended(outcome, sinceNanos);
-                });
-      });
+    private void enqueue(boolean afterSignal) {
+      followsSignal = afterSignal;
+      synchronized (Watches.this) {
+        queued.add(this);
+      }
+      startReads();
     }
 
-    private void ended(ReadOutcome outcome, long sinceNanos) {
-      if (outcome instanceof ReadOutcome.Refused refused) {
-        unanswered(
-            refused.why(), isClosed ? Long.MAX_VALUE : scheduler.monotonicNanos() - sinceNanos);
-        retry(refused.why(), sinceNanos);
-      } else if (outcome instanceof ReadOutcome.Answered(long at, byte[] answer)) {
-        Long before = answerHash;
-        long hash = ChainHash.xxh64(answer, 0, answer.length, 0);
-        index = at;
-        answerHash = hash;
-        if (before != null && before == hash) {
-          awaitChange();
-        } else {
-          next.complete(outcome);
-        }
+    /**
+     * Reads a state that has all changes of the signal's present generation. Another member may
+     * answer than before, so the state must also have the entry of the last answer.
+     */
+    private void read() {
+      if (hasEnded()) {
+        readEnded();
+        return;
+      }
+      ChangeSignal.Position signalled = signal.position();
+      long epoch = client.underlying().epoch();
+      ReadConsistency consistency =
+          followsSignal && seen.epoch() == epoch && signalled.epoch() == epoch
+              ? ReadConsistency.notBefore(Math.max(seen.index(), signalled.index()))
+              : ReadConsistency.linearizable();
+      var unused =
+          client
+              .read(query, consistency, signal.timeout(patience, sinceNanos))
+              .thenAccept(outcome -> {
+                switch (outcome) {
+                  case ReadOutcome.Answered answered -> {
+                    readEnded();
+                    seen =
+                        new ChangeSignal.Position(signalled.generation(), answered.index(), epoch);
+                    answered(answered);
+                  }
+                  case ReadOutcome.Refused(Outcome why) -> {
+                    if (!(why instanceof Outcome.Rejected)) {
+                      tellQueued(why);
+                    }
+                    readEnded();
+                    retry(why);
+                  }
+                }
+              });
+    }
+
+    private void answered(ReadOutcome.Answered answered) {
+      Long before = answerHash;
+      long hash = ChainHash.xxh64(answered.answer(), 0, answered.answer().length, 0);
+      answerHash = hash;
+      if (before != null && before == hash) {
+        awaitChange();
+      } else {
+        next.complete(answered);
       }
     }
 
-    private void retry(Outcome why, long sinceNanos) {
-      if (!next.isDone()) {
+    private void retry(Outcome why) {
+      unanswered(why, scheduler.monotonicNanos() - sinceNanos);
+      if (!hasEnded()) {
         var unused =
             scheduler
                 .sleep(ChangeSignal.RETRY_AFTER)
                 .thenAccept(hasSlept -> {
                   if (hasSlept) {
-                    read(ReadConsistency.linearizable(), sinceNanos);
+                    enqueue(false);
                   } else {
-                    end(why);
+                    end(ENDED);
                   }
                 });
       }

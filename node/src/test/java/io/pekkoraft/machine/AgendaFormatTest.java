@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -22,7 +23,7 @@ class AgendaFormatTest {
       ("5052534553534e53 00000009 0000000000000001" // magic, version, log time
               + "00000000 00000000 00000000 00000000 00000001" // sessions, timers, effects, version
               + "0000000000000000 0000000000000000 0000000000000000 00 00" // epoch, keys, flags
-              + "01 0000000000002000 0000000000002000" // time of day
+              + "0000000000000001 0000000000002000 0000000000002000" // time of day
               + "00000001 000161 0000000000000011 00000000" // timers by log time
               + "00000001 000162 0000000000002020 00000000" // timers by the time of day
               + "00000002 000161 00000001 0a 000162 00000001 0b" // their commands
@@ -69,6 +70,17 @@ class AgendaFormatTest {
 
     assertThat(clocks.toBytes()).asHexString().isEqualTo("0D00200000000000000030000000000000");
     assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo(SNAPSHOT);
+  }
+
+  @Test
+  void only_a_restore_sets_back_a_time_that_is_far_ahead() {
+    AgreedTime time = new AgreedTime();
+    time.bound(1, 1_000, 1_000);
+
+    time.bound(2, 10, 10);
+    assertThat(time.nanosAt(0)).isEqualTo(1_000);
+    time.bound(GroupIdentity.TERMS, 10, 10);
+    assertThat(time.nanosAt(0)).isEqualTo(10);
   }
 
   @Test

@@ -36,17 +36,42 @@ final class AlarmProcesses implements AutoCloseable {
       new IdentityHashMap<>();
 
   AlarmProcesses() {
-    this(2);
+    this(2, false);
   }
 
-  AlarmProcesses(int firstVersion) {
+  /**
+   * @param hasClient whether a fourth process, {@code d}, runs without a member
+   */
+  AlarmProcesses(int firstVersion, boolean hasClient) {
     version = firstVersion;
     Replicated<Alarms.Rung> alarms = new Alarms(this::send);
-    cluster =
-        ApplicationTestKit.of(system ->
-                refs.put(system, PekkoRaft.get(system).start(alarms.upToVersion(version))))
-            .start();
+    ApplicationTestKit kit =
+        ApplicationTestKit.of(system -> {
+          PekkoRaft raft = PekkoRaft.get(system);
+          refs.put(
+              system,
+              raft.isMember() ? raft.start(alarms.upToVersion(version)) : raft.connect(alarms));
+        });
+    cluster = (hasClient ? withClient(kit) : kit).start();
     var unused = call("a", ReplicatedRef::whenReady);
+  }
+
+  private static ApplicationTestKit withClient(ApplicationTestKit ofMembers) {
+    ApplicationTestKit kit = ofMembers.processes(4);
+    for (String process : List.of("a", "b", "c", "d")) {
+      kit =
+          kit.config(
+              process,
+              """
+              pekko-raft.node.unlisted = client
+              pekko-raft.node.members = [
+                { id = a, host = a, port = 2551 }
+                { id = b, host = b, port = 2551 }
+                { id = c, host = c, port = 2551 }
+              ]
+              """);
+    }
+    return kit;
   }
 
   private CompletionStage<Done> send(Alarms.Mail mail, String id) {

@@ -32,6 +32,8 @@ final class Alarms extends Replicated<Alarms.Rung> {
 
   record Fire(String name) implements Command<Done>, CborSerializable {}
 
+  record Repeat() implements Command<Done>, CborSerializable {}
+
   record ManyTimers(String prefix, int count) implements Command<Done>, CborSerializable {}
 
   record Send(String text, int count) implements Command<Done>, CborSerializable {}
@@ -93,6 +95,12 @@ final class Alarms extends Replicated<Alarms.Rung> {
             (state, c, context) -> {
               context.cancelTimer(c.name());
               return Update.none();
+            })
+        .onCommand(
+            Repeat.class,
+            (state, c, context) -> {
+              context.startTimer("repeated", Duration.ofSeconds(1), c);
+              return ring(state, "repeated", context.now());
             })
         .onCommand(ManyTimers.class, Alarms::manyTimers)
         .onCommand(Send.class, Alarms::send)

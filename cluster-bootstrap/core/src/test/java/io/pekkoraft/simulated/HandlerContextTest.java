@@ -14,6 +14,7 @@ import io.pekkoraft.simulated.Alarms.ManyTimers;
 import io.pekkoraft.simulated.Alarms.Note;
 import io.pekkoraft.simulated.Alarms.Now;
 import io.pekkoraft.simulated.Alarms.RefuseAfterAsking;
+import io.pekkoraft.simulated.Alarms.Repeat;
 import io.pekkoraft.simulated.Alarms.Ring;
 import io.pekkoraft.simulated.Alarms.Send;
 import io.pekkoraft.simulated.Alarms.SendLater;
@@ -116,8 +117,8 @@ final class HandlerContextTest {
       alarms.ask("a", new At("moved", start.plusSeconds(3)));
       alarms.ask("a", new At("hurried", start.plusSeconds(4)));
       alarms.ask("a", new After("hurried", SECOND));
-      alarms.ask("a", new After("cancelled", SECOND));
-      alarms.ask("a", new Cancel("cancelled"));
+      alarms.ask("a", new After("cancelled".repeat(100), SECOND));
+      alarms.ask("a", new Cancel("cancelled".repeat(100)));
       alarms.ask("a", new At("past", Instant.MIN));
       alarms.cluster.elapse(Duration.ofSeconds(6));
 
@@ -160,14 +161,17 @@ final class HandlerContextTest {
   @Test
   void at_the_limit_of_timers_only_the_commands_that_add_some_are_refused() {
     try (var alarms = new AlarmProcesses()) {
-      alarms.ask("a", new ManyTimers("", 100_000));
+      alarms.ask("a", new Repeat());
+      alarms.ask("a", new ManyTimers("", 99_999));
       alarms.restartFromSnapshots(SECOND);
 
       RaftRequestException full =
           alarms.failure(alarms.on("b", ref -> ref.ask(new ManyTimers("more", 1))));
-      assertThat(full).hasMessageContaining("100000 timers are running");
+      assertThat(full).hasMessageContaining("timers have reached their limit of 100000");
       assertThat(full.mayBeDone()).isFalse();
-      alarms.ask("b", new Note("goes on"));
+      int rings = alarms.rings("b").size();
+      alarms.cluster.elapse(Duration.ofMillis(3_500));
+      assertThat(alarms.rings("b")).as("a timer that restarts itself").hasSize(rings + 3);
       alarms.ask("b", new Cancel("7"));
       assertThat(alarms.ask("b", new ManyTimers("more", 1))).isEqualTo(Done.done());
     }
@@ -181,7 +185,7 @@ final class HandlerContextTest {
       alarms.ask("a", new SendLater("late"));
       alarms.cluster.elapse(Duration.ofSeconds(3));
       assertThat(alarms.failure(alarms.on("a", ref -> ref.ask(new Send("refused", 1)))))
-          .hasMessageContaining("10000 effects are waiting");
+          .hasMessageContaining("effects have reached their limit of 10000");
 
       alarms.mailFails = false;
       alarms.cluster.await(
@@ -196,8 +200,19 @@ final class HandlerContextTest {
   }
 
   @Test
+  void waiting_effects_are_limited_in_bytes_too() {
+    try (var alarms = new AlarmProcesses()) {
+      alarms.mailFails = true;
+      alarms.ask("a", new Send("x".repeat(1 << 16), 1 << 8));
+
+      assertThat(alarms.failure(alarms.on("a", ref -> ref.ask(new Send("refused", 1)))))
+          .hasMessageContaining("16 MiB");
+    }
+  }
+
+  @Test
   void a_running_group_gets_the_time_with_the_first_version_that_uses_it() {
-    try (var alarms = new AlarmProcesses(1)) {
+    try (var alarms = new AlarmProcesses(1, false)) {
       alarms.version = 2;
       restart(alarms, "a");
       alarms.ask("a", new Note("old"));

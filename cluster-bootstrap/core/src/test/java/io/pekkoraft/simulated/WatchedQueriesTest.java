@@ -13,15 +13,12 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
-import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class WatchedQueriesTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  @AutoClose private final AlarmProcesses alarms = new AlarmProcesses();
+  @AutoClose private final AlarmProcesses alarms = new AlarmProcesses(2, true);
   private final List<Integer> counts = new ArrayList<>();
 
   private CompletionStage<Done> watch(
@@ -70,24 +67,76 @@ final class WatchedQueriesTest {
 
   @Test
   void a_slow_reader_gets_the_latest_answer() {
-    SinkQueueWithCancel<Integer> queue =
+    CompletableFuture<Done> ready = new CompletableFuture<>();
+    var unused =
         alarms.on(
             "b",
             ref ->
                 ref.watch(new Count())
-                    .runWith(
-                        Sink.<Integer>queue().withAttributes(Attributes.inputBuffer(1, 1)),
-                        alarms.cluster.system("b")));
+                    .mapAsync(1, count -> ready.thenApply(done -> count))
+                    .runForeach(counts::add, alarms.cluster.system("b")));
     alarms.cluster.elapse(SECOND);
     for (int i = 0; i < 20; i++) {
       alarms.ask("b", new Note("note"));
     }
 
-    while (!counts.contains(20)) {
-      Optional<Integer> next = alarms.call("b", ref -> queue.pull());
-      counts.add(next.orElseThrow());
+    alarms.cluster.machine("b").run(() -> ready.complete(Done.done()));
+    alarms.cluster.elapse(SECOND);
+    assertThat(counts).containsExactly(0, 20);
+  }
+
+  /** The client reads at all members, which apply a command at different times. */
+  @Test
+  void many_watches_of_a_remote_client_all_reach_the_last_answer() {
+    int[] last = new int[300];
+    for (int i = 0; i < last.length; i++) {
+      int watcher = i;
+      var unused =
+          alarms.on(
+              "d",
+              ref ->
+                  ref.watch(new Count())
+                      .runForeach(count -> last[watcher] = count, alarms.cluster.system("d")));
     }
-    assertThat(counts).containsExactly(0, 1, 20); // the sink buffers two answers
+    String leader = alarms.leader();
+    for (int notes = 1; notes <= 24; notes++) {
+      alarms.ask(leader, new Note("note"));
+      if (notes % 3 == 0) {
+        alarms.cluster.elapse(SECOND);
+        assertThat(last).containsOnly(notes);
+      }
+    }
+  }
+
+  @Test
+  void a_watch_fails_in_time_although_patient_waits_have_all_places_to_read() {
+    alarms.cluster.isolate("c");
+    List<CompletionStage<Integer>> waits =
+        alarms.on(
+            "c",
+            ref ->
+                Stream.generate(() -> ref.await(new Count(), count -> true, Duration.ofHours(1)))
+                    .limit(64)
+                    .toList());
+    var end =
+        alarms.on(
+            "c", ref -> ref.watch(new Count()).runForeach(counts::add, alarms.cluster.system("c")));
+
+    alarms.cluster.elapse(Duration.ofSeconds(21));
+    assertThat(end).isCompletedExceptionally();
+    assertThat(waits.getFirst()).isNotDone();
+    close("c");
+    assertThat(waits.getFirst()).isCompletedExceptionally();
+  }
+
+  private void close(String process) {
+    alarms.on(
+        process,
+        ref -> {
+          ref.close();
+          return ref;
+        });
+    alarms.cluster.elapse(Duration.ofMillis(10));
   }
 
   @Test
@@ -115,13 +164,7 @@ final class WatchedQueriesTest {
   @Test
   void closing_the_handle_fails_its_watches_at_once() {
     var end = watch("a", ref -> ref);
-    alarms.on(
-        "a",
-        ref -> {
-          ref.close();
-          return ref;
-        });
-    alarms.cluster.elapse(Duration.ofMillis(10));
+    close("a");
 
     assertThat(end).isDone();
     assertThat(alarms.failure(end)).hasMessageContaining("closed");

@@ -54,8 +54,8 @@ final class Reminders {
 
   private final Run run;
   private final SortedMap<Long, Era> awaited = new TreeMap<>();
-  private final Map<Long, Map<Era, String>> effectIds = new HashMap<>();
-  private final Map<Era, Long> tokens = new IdentityHashMap<>();
+  private final Map<Long, IdentityHashMap<Era, String>> effectIds = new HashMap<>();
+  private final IdentityHashMap<Era, Long> tokens = new IdentityHashMap<>();
   private long lastId;
   private long lastIdOfFaults;
 

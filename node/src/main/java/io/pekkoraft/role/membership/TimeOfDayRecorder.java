@@ -99,12 +99,20 @@ public final class TimeOfDayRecorder {
       return null;
     }
     Range bounds = boundsOfMajority();
-    if (bounds == null || (recorded != null && !corrects(bounds, recorded))) {
+    if (bounds == null
+        || (recorded == null ? awaitsMoreClocks(bounds) : !corrects(bounds, recorded))) {
       return null;
     }
     pendingBounds = bounds;
     pending = new InternalRequest(new SessionRequest.TimeOfDay(bounds.low, bounds.high));
     return pending;
+  }
+
+  /** If the first clocks disagree, those of the other voters may soon tell which is right. */
+  private boolean awaitsMoreClocks(Range bounds) {
+    long patienceNanos = 2 * node.settings().electionTimeoutNanos();
+    return bounds.high - bounds.low > patienceNanos
+        && node.monotonicNanos() - beganNanos < patienceNanos;
   }
 
   private static boolean corrects(Range bounds, Range offset) {

@@ -78,17 +78,27 @@ class TimeOfDayRecorderTest {
   }
 
   @Test
-  void two_clocks_that_differ_give_only_bounds() {
+  void a_third_clock_decides_between_two_that_differ() {
     tells(C, -HOUR, 0);
+    tells(B, 0, 0);
 
-    assertThat(appended()).containsExactly(new TimeOfDay(NOON - HOUR, NOON));
+    assertThat(appended()).containsExactly(new TimeOfDay(NOON, NOON));
+  }
+
+  @Test
+  void without_a_third_clock_the_leader_soon_records_the_bounds_of_two() {
+    for (int i = 0; i < 40; i++) {
+      tells(C, HOUR, 0);
+      leader.elapse(100);
+    }
+
+    assertThat(appended()).containsExactly(new TimeOfDay(NOON, NOON + HOUR));
   }
 
   @Test
   void a_late_reply_does_not_count_as_a_clock_that_is_behind() {
-    leader.ports.timeOfDayAtZeroMicros -= HOUR / 1000;
     tells(C, 0, 300);
 
-    assertThat(appended()).containsExactly(new TimeOfDay(NOON - HOUR, NOON));
+    assertThat(appended()).containsExactly(new TimeOfDay(NOON - 300 * MILLI, NOON));
   }
 }
