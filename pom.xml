@@ -923,6 +923,11 @@
                   <exclude>io.pekkoraft.api.RaftGroup#why()</exclude>
                   <exclude>io.pekkoraft.api.RaftSession#closeAsync()</exclude>
                   <exclude>io.pekkoraft.api.RaftSession#epoch()</exclude>
+                  <!-- These are new, in interfaces that users must not implement. -->
+                  <exclude>io.pekkoraft.replicated.ReplicatedRef#await(io.pekkoraft.replicated.Query,java.util.function.Predicate,java.time.Duration)</exclude>
+                  <exclude>io.pekkoraft.replicated.ReplicatedRef#fromVersion(int)</exclude>
+                  <exclude>io.pekkoraft.replicated.ReplicatedRef#watch(io.pekkoraft.replicated.Query)</exclude>
+                  <exclude>io.pekkoraft.replicated.ReplicatedValueRef#fromVersion(int)</exclude>
                   <!-- These are internal now. -->
                   <exclude>io.pekkoraft.cluster.PekkoRaft#session()</exclude>
                   <exclude>io.pekkoraft.coordination.Ping</exclude>
