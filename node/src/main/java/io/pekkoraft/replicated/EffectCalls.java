@@ -1,6 +1,7 @@
 package io.pekkoraft.replicated;
 
 import io.pekkoraft.api.Effect;
+import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.callback.Completions;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,10 @@ record EffectCalls(Handlers<?> handlers, SerializedValues values, Executor execu
     try {
       return Objects.requireNonNull(
           handler.function().run(value, effect.id()), "the handler of an effect returned null");
+    } catch (RuntimeException | Error e) {
+      // It is tried again like any other failure, but a test takes it for a bug.
+      ApplicationErrors.report("the handler of " + value.getClass().getName() + " threw", e);
+      throw e;
     } catch (Exception e) {
       throw new CompletionException(e);
     }

@@ -19,7 +19,7 @@ public interface EffectHandler<E> {
    * @param id the same in each attempt, and different for every other effect, even after a restore.
    *     Pass it to the other system, so that it can ignore a repetition
    * @return a stage that completes when the effect is done. If it fails, or this method throws, the
-   *     effect is tried again
+   *     effect is tried again. The test kit takes an unchecked exception of this method for a bug
    */
   CompletionStage<?> run(E effect, String id) throws Exception;
 }

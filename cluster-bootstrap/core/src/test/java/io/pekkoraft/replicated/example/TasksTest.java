@@ -17,14 +17,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 
 /** The work queue that docs/replicated-state.md describes. */
 class TasksTest {
   private final Map<String, String> mails = new HashMap<>();
+  private int bugs;
   private final Tasks definition =
       new Tasks((text, key) -> {
+        if (bugs-- > 0) {
+          throw new UnsupportedOperationException("no mail today");
+        }
         mails.put(key, text);
         return CompletableFuture.completedFuture(Done.done());
       });
@@ -53,16 +55,24 @@ class TasksTest {
         .startsWith("report was done at 2026-01-01T00:01:");
   }
 
+  @RaftTest(seeds = 1)
+  void an_effect_that_throws_is_an_error_of_the_test_and_is_tried_again(Cluster cluster) {
+    var errors = cluster.expectError(UnsupportedOperationException.class);
+    bugs = 1;
+    cluster.ask("a", new Enqueue("report"));
+    cluster.ask("a", new Complete(cluster.ask("a", new Claim()).orElseThrow()));
+
+    cluster.await("the mail", Duration.ofSeconds(1), () -> !mails.isEmpty());
+    assertThat(errors).hasSize(1);
+  }
+
   @RaftTest(seeds = 2)
   void a_worker_waits_for_work(Cluster cluster) {
     ReplicatedRef<Tasks.State> tasks = cluster.ref("c", definition);
     // docs: begin watch
-    Source<Integer, NotUsed> counts = tasks.watch(new CountOpen());
-
     CompletionStage<Integer> work =
         tasks.await(new CountOpen(), open -> open > 0, Duration.ofHours(1));
     // docs: end
-    assertThat(counts).isNotNull();
     cluster.elapse(Duration.ofSeconds(25));
     assertThat(work).isNotDone();
 
