@@ -420,9 +420,9 @@ class SessionTableTest {
     second = 1;
     open(10);
     byte[] written = snapshot(table, new byte[0]);
-    written[11] = 9;
+    written[11] = 10;
     assertThatThrownBy(() -> SessionSnapshot.read(new ByteArrayInputStream(written)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("format version 9");
+        .hasMessageContaining("format version 10");
   }
 }
