@@ -14,21 +14,23 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One analysis of a definition. It follows each call to the code that the call may run. */
 final class Flows {
-  /** Bounds the time for a huge application. The code beyond this limit is not checked. */
-  private static final int MOST_STEPS = 1_000_000;
-
   final ApplicationCode code;
   final Heap heap;
 
   /** The calls that define a replicated state, by their run and their position in it. */
   final Map<List<Object>, Call> definitions = new LinkedHashMap<>();
+
+  /** The names of the code whose analysis has run out of steps. */
+  final Set<String> unfinished = new LinkedHashSet<>();
 
   private final LibraryCalls library = new LibraryCalls(this);
   private final Map<MethodCode, MethodRun> entries = new HashMap<>();
@@ -37,16 +39,30 @@ final class Flows {
   /** The lambdas that are running. A method reference can lead back to its own lambda. */
   private final Set<Instance> running = new HashSet<>();
 
+  private final int mostSteps;
   private @Nullable Impurity thrown;
-  private int steps;
+  private int stepsLeft;
 
-  Flows(Class<?> home) {
+  Flows(Class<?> home, int mostSteps) {
+    this.mostSteps = mostSteps;
     code = new ApplicationCode(home);
-    heap = new Heap(code);
+    heap = new Heap(code, new AcceptedOrigins(home));
   }
 
   boolean takeStep() {
-    return ++steps < MOST_STEPS;
+    return --stepsLeft >= 0;
+  }
+
+  /** Gives some code steps of its own, so that huge code keeps no other from being checked. */
+  Value withOwnSteps(String name, Supplier<Value> run) {
+    int outer = stepsLeft;
+    stepsLeft = mostSteps;
+    Value result = run.get();
+    if (stepsLeft < 0) {
+      unfinished.add(name);
+    }
+    stepsLeft = outer;
+    return result;
   }
 
   void mayThrow(@Nullable Impurity cause) {
@@ -64,9 +80,8 @@ final class Flows {
   Value enter(MethodCode method, Value receiver) {
     List<Value> operands = new ArrayList<>(method.isStatic ? List.of() : List.of(receiver));
     operands.addAll(Collections.nCopies(method.type.parameterCount(), Value.UNKNOWN));
-    return entries
-        .computeIfAbsent(method, _ -> new MethodRun(this, method, null))
-        .run(operands, null, null);
+    MethodRun run = entries.computeIfAbsent(method, _ -> new MethodRun(this, method));
+    return withOwnSteps(method.place(0), () -> run.run(operands, null, null));
   }
 
   /** Runs the static initializer of a class, once. */

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +36,9 @@ public final class HandlerPurity {
   /** Each round carries values one step further through the heap, or to another handler. */
   private static final int MOST_ROUNDS = 8;
 
+  /** Bounds the time that one round spends on a handler. */
+  private static final int MOST_STEPS = 200_000;
+
   /** The findings by the class of a definition, and then by its {@link #variant}. */
   private static final ClassValue<Map<List<?>, Optional<String>>> FINDINGS =
       new ClassValue<>() {
@@ -49,9 +53,11 @@ public final class HandlerPurity {
 
   private final Flows flows;
   private final List<Subject> subjects = new ArrayList<>();
+  private final Consumer<String> notes;
 
-  private HandlerPurity(Class<?> home) {
-    flows = new Flows(home);
+  HandlerPurity(Class<?> home, int mostSteps, Consumer<String> notes) {
+    flows = new Flows(home, mostSteps);
+    this.notes = notes;
   }
 
   /** Reports a {@link #finding} as an error of the application, which a test can expect. */
@@ -76,7 +82,11 @@ public final class HandlerPurity {
                 .toList();
     return FINDINGS
         .get(home)
-        .computeIfAbsent(key, _ -> new HandlerPurity(home).analyze(declared, origins));
+        .computeIfAbsent(
+            key,
+            _ ->
+                new HandlerPurity(home, MOST_STEPS, System.out::println)
+                    .analyze(declared, origins));
   }
 
   /** Returns the flags of an object and the classes of its other fields, which select its code. */
@@ -91,7 +101,7 @@ public final class HandlerPurity {
     return parts;
   }
 
-  private Optional<String> analyze(Replicated<?> definition, List<Origin> origins) {
+  Optional<String> analyze(Replicated<?> definition, List<Origin> origins) {
     if (origins.isEmpty()) {
       addSubclass(definition);
     }
@@ -99,17 +109,29 @@ public final class HandlerPurity {
     long changes = -1;
     for (int round = 0; round < MOST_ROUNDS && changes != flows.heap.changes(); round++) {
       changes = flows.heap.changes();
-      for (Subject subject : subjects) {
+      for (Subject subject : List.copyOf(subjects)) {
         var unused = flows.takeThrown();
-        Impurity within = Heap.impurityWithin(subject.run().get());
+        Impurity within = Heap.impurityWithin(flows.withOwnSteps(subject.name(), subject.run()));
         Impurity found = Impurity.either(within, flows.takeThrown());
         if (found != null) {
           return Optional.of(
-              "%s depends on %s, through %s. So the members can compute different states. %s."
+              "%s depends on %s, through %s. So the members can compute different states. %s. %s"
                   .formatted(
-                      subject.name(), found.kind().cause, found.origin(), found.kind().remedy));
+                      subject.name(),
+                      found.kind().cause,
+                      found.origin(),
+                      found.kind().remedy,
+                      AcceptedOrigins.howToAccept(found)));
+        }
+        if (flows.unfinished.contains(subject.name())) {
+          subjects.remove(subject);
         }
       }
+    }
+    for (String name : flows.unfinished) {
+      notes.accept(
+          "The test kit has overlooked that %s of '%s' is too large to be checked fully for clocks, random numbers and the like."
+              .formatted(name, definition.name()));
     }
     return Optional.empty();
   }
@@ -182,8 +204,7 @@ public final class HandlerPurity {
     }
     // Each handler gets its own runs, even if a loop registers several.
     Site site =
-        new Site(
-            new MethodRun(flows, call.site().run().method, null), call.site().at(), null, null);
+        new Site(new MethodRun(flows, call.site().run().method), call.site().at(), null, null);
     Call handling =
         new Call(site, function, "apply", MethodTypeDesc.of(returned, parameters), operands);
     String name = type == null ? "a command handler" : "the handler of " + type.getSimpleName();

@@ -33,12 +33,15 @@ final class Heap {
 
   final Instance statics = new Instance(null, false);
 
+  final AcceptedOrigins accepted;
+
   private final ApplicationCode code;
   private final IdentityHashMap<Object, Instance> realObjects = new IdentityHashMap<>();
   private long changes;
 
-  Heap(ApplicationCode code) {
+  Heap(ApplicationCode code, AcceptedOrigins accepted) {
     this.code = code;
+    this.accepted = accepted;
   }
 
   static Instance newInput(@Nullable Class<?> type) {
@@ -62,7 +65,7 @@ final class Heap {
   }
 
   void disorder(Instance collection, @Nullable Impurity cause, boolean isSequence) {
-    if (collection.order == null && cause != null) {
+    if (collection.order == null && accepted.unlessAccepted(cause) != null) {
       collection.order = cause;
       collection.isSequence = isSequence;
       changes++;
@@ -111,7 +114,9 @@ final class Heap {
         String name = field.getDeclaringClass().getSimpleName() + "." + field.getName();
         all = all.or(ofReal(real, "the field " + name));
       } else if (one.input != null && !field.getType().isPrimitive()) {
-        all = all.or(Value.of(partOf(one.input, field, field.getType())));
+        Instance part = partOf(one.input, field, field.getType());
+        part.isFieldOfState |= one == state;
+        all = all.or(Value.of(part));
       }
     }
     return (all.options().isEmpty() ? Value.UNKNOWN : all).dependingOn(owner.impurity());
@@ -174,7 +179,7 @@ final class Heap {
       return real instanceof String ? Value.of(real) : Value.UNKNOWN;
     }
     if (real instanceof RandomGenerator) {
-      return Value.UNKNOWN.dependingOn(new Impurity(Kind.CHANCE, holder));
+      return Value.UNKNOWN.dependingOn(accepted.unlessAccepted(new Impurity(Kind.CHANCE, holder)));
     }
     Instance known = realObjects.get(real);
     if (known == null) {
@@ -182,7 +187,7 @@ final class Heap {
       known.real = real;
       realObjects.put(real, known);
       if (isUnordered(real)) {
-        known.order = new Impurity(Kind.ORDER, holder);
+        known.order = accepted.unlessAccepted(new Impurity(Kind.ORDER, holder));
       } else if (real.getClass().isHidden()) {
         findLambda(known, real);
       }

@@ -2,8 +2,10 @@ package io.pekkoraft.testkit.purity;
 
 import io.pekkoraft.testkit.purity.Impurity.Kind;
 import java.lang.reflect.Modifier;
+import java.text.DecimalFormat;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +46,10 @@ final class ImpureCalls {
           new Rule(
               Kind.ZONE,
               "java.time.Zone(Id|Offset)\\.systemDefault\\(\\)",
+              "java.util.Date\\.toString\\(\\)",
               "java.util.TimeZone\\.getDefault\\(\\)",
               "java.sql.(Timestamp|Date)\\.(valueOf|toLocalDate(Time)?)\\(.*"),
+          new Rule(Kind.ENVIRONMENT, "java.lang.System\\.get(env|Property)\\(.*"),
           new Rule(Kind.IDENTITY, "java.lang.System\\.identityHashCode\\(.*"));
 
   /** These are in the default zone until they are given another. */
@@ -67,14 +71,14 @@ final class ImpureCalls {
 
   static @Nullable Impurity of(Call call, Heap heap) {
     Kind kind = kindOf(call, heap);
-    return kind == null ? null : call.impurity(kind);
+    return kind == null ? null : heap.accepted.unlessAccepted(call.impurity(kind));
   }
 
   private static @Nullable Kind kindOf(Call call, Heap heap) {
     String signature = call.signature();
     for (Rule rule : RULES) {
       if (rule.signature().matcher(signature).matches()) {
-        return rule.kind();
+        return isFixed(call) ? null : rule.kind();
       }
     }
     if (WITH_DEFAULT_ZONE.matcher(signature).matches()) {
@@ -83,6 +87,9 @@ final class ImpureCalls {
       return hasText(call, "%%", LOCAL_NUMBER) ? Kind.LOCALE : null;
     } else if (signature.equals("java.time.format.DateTimeFormatter.ofPattern(String)")) {
       return hasText(call, "'[^']*'", LOCAL_WORD) ? Kind.LOCALE : null;
+    } else if (signature.equals("java.text.MessageFormat.format(String,Object[])")) {
+      // A method that boxes no number is taken to insert only texts.
+      return call.site().run().method.calls("valueOf") ? Kind.LOCALE : null;
     } else if (signature.equals("java.util.Objects.hash(Object[])")) {
       return hasIdentityHash(heap.contents(call.operands().getFirst())) ? Kind.IDENTITY : null;
     } else if (call.name().equals("hashCode") && call.operands().size() == 1) {
@@ -90,6 +97,17 @@ final class ImpureCalls {
       return isOfEnum || hasIdentityHash(call.operands().getFirst()) ? Kind.IDENTITY : null;
     }
     return null;
+  }
+
+  /** Returns whether the call reads a fixed clock, or its method replaces the default. */
+  private static boolean isFixed(Call call) {
+    MethodCode method = call.site().run().method;
+    if (call.isConstructor()) {
+      return (call.owner() == Random.class && method.calls("setSeed"))
+          || (call.owner() == DecimalFormat.class && method.calls("setDecimalFormatSymbols"));
+    }
+    List<Instance> clocks = Value.anyOf(call.operands()).instances();
+    return !clocks.isEmpty() && clocks.stream().allMatch(one -> one.madeBy.equals("fixed"));
   }
 
   private static boolean hasText(Call call, String quoted, Pattern part) {

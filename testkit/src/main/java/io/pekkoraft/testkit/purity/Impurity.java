@@ -17,6 +17,7 @@ record Impurity(Kind kind, String origin) {
         "Let the sender put the value into the command, or derive it from HandlerContext.token()"),
     LOCALE("the default locale", "Pass a locale, such as Locale.ROOT"),
     ZONE("the default time zone", "Name a zone, such as ZoneOffset.UTC"),
+    ENVIRONMENT("the environment of the process", "Let the sender put the value into the command"),
     IDENTITY("an identity hash code", "Hash a name or an id instead"),
     ORDER(
         "the JVM's order of a set or map",

@@ -26,6 +26,9 @@ final class Instance {
   /** The state, command or context that this object is a part of. */
   @Nullable Instance input;
 
+  /** Whether a field of the state itself holds this object, and not one of an element. */
+  boolean isFieldOfState;
+
   /** The object itself, if it existed before the analysis, as a definition does. */
   @Nullable Object real;
 

@@ -1,8 +1,10 @@
 package io.pekkoraft.testkit.purity;
 
+import io.pekkoraft.replicated.Update;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -53,8 +55,12 @@ final class LibraryCalls {
         && VIEW.matcher(call.name()).matches()) {
       return receiver;
     }
+    if (call.owner() == Update.class && call.name().equals("refuse")) {
+      return Value.UNKNOWN; // members do not compare the reasons
+    }
     // A formatter that is given a locale forgets the default one.
-    Value parts = call.name().equals("withLocale") ? Value.NOTHING : heap.contents(receiver);
+    Value parts =
+        call.name().matches("withLocale|localizedBy") ? Value.NOTHING : heap.contents(receiver);
     List<Value> containers = new ArrayList<>(List.of(receiver));
     for (int i = 0; i < call.arguments().size(); i++) {
       Value argument = call.arguments().get(i);
@@ -167,6 +173,7 @@ final class LibraryCalls {
     return type.isPrimitive()
         || type == String.class
         || MethodType.methodType(type).hasWrappers()
-        || type.getName().matches("java\\.(time|math)\\.\\w+|scala\\.math\\..*");
+        || (type.getName().matches("java\\.(time|math)\\.\\w+|scala\\.math\\..*")
+            && !InstantSource.class.isAssignableFrom(type));
   }
 }

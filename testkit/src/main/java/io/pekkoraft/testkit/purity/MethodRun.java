@@ -52,9 +52,15 @@ final class MethodRun {
   /** A loop over an unordered set, whose present element is in the given variable. */
   private record Loop(BitSet body, int variable, Impurity order) {}
 
+  /** Further chains of callers share the last run, because their number can be exponential. */
+  private static final int MOST_RUNS_OF_METHOD = 32;
+
   final MethodCode method;
   private final Flows flows;
-  private final @Nullable MethodRun caller;
+
+  /** The runs of all methods that are reached from the same handler or other entry. */
+  private final Map<MethodCode, List<MethodRun>> family;
+
   private final Map<List<Object>, MethodRun> callees = new HashMap<>();
   private final Map<List<Object>, Instance> instances = new HashMap<>();
 
@@ -68,26 +74,37 @@ final class MethodRun {
   private final BitSet open = new BitSet();
   private @Nullable Impurity outerCondition;
   private @Nullable Impurity outerLoop;
+  private boolean isRunning;
   private long heapChanges = -1;
   private Value result = Value.NOTHING;
 
   /** The variables and operands of the present instruction. A long or a double takes two places. */
   private List<Value> frame = new ArrayList<>();
 
-  MethodRun(Flows flows, MethodCode method, @Nullable MethodRun caller) {
+  MethodRun(Flows flows, MethodCode method) {
+    this(flows, method, new HashMap<>());
+  }
+
+  private MethodRun(Flows flows, MethodCode method, Map<MethodCode, List<MethodRun>> family) {
     this.flows = flows;
     this.method = method;
-    this.caller = caller;
+    this.family = family;
   }
 
   /** Returns the run of a method that an instruction calls, or null if the call is recursive. */
   @Nullable MethodRun callee(int at, MethodCode target) {
-    for (MethodRun run = this; run != null; run = run.caller) {
-      if (run.method == target) {
-        return null;
-      }
+    List<MethodRun> runs = family.computeIfAbsent(target, _ -> new ArrayList<>());
+    if (runs.stream().anyMatch(run -> run.isRunning)) {
+      return null;
     }
-    return callees.computeIfAbsent(List.of(at, target), _ -> new MethodRun(flows, target, this));
+    return callees.computeIfAbsent(
+        List.of(at, target),
+        _ -> {
+          if (runs.size() < MOST_RUNS_OF_METHOD) {
+            runs.add(new MethodRun(flows, target, family));
+          }
+          return runs.getLast();
+        });
   }
 
   Instance instanceAt(int at, @Nullable Class<?> type, boolean isExact) {
@@ -113,10 +130,12 @@ final class MethodRun {
       slot += parameter < 0 ? 1 : size(method.type.parameterType(parameter));
     }
     flowTo(0, variables);
+    isRunning = true;
     for (int at = open.nextSetBit(0); at >= 0 && flows.takeStep(); at = open.nextSetBit(0)) {
       open.clear(at);
       step(at);
     }
+    isRunning = false;
     return result;
   }
 

@@ -1,6 +1,8 @@
 package io.pekkoraft.testkit.purity;
 
+import io.pekkoraft.replicated.HandlerContext;
 import io.pekkoraft.testkit.purity.Impurity.Kind;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.MethodTypeDesc;
 import java.util.Deque;
 import java.util.HashMap;
@@ -64,9 +66,11 @@ record SetOrders(Flows flows, Call call) {
       call.operands().getFirst().instances().forEach(list -> list.isSorted = true);
     } else if (name.matches("add|addAll|addLast|append|offer|push|put|merge|computeIfAbsent")) {
       insert(order);
+    } else if (owner == HandlerContext.class && name.equals("effect")) {
+      return loopUnlessLookup();
     } else if (returned == String.class) {
       return order != null && name.equals("join") ? order : ofTexts();
-    } else if (order == null || name.equals("sorted")) {
+    } else if (order == null || name.equals("sorted") || isOnlyCounted()) {
       return null;
     } else if (name.equals("next")) {
       return call.site().run().beginsLoop(call.site().at(), order) ? null : order;
@@ -106,8 +110,21 @@ record SetOrders(Flows flows, Call call) {
     } else if (target.type != null && isSequence(target.type)) {
       // A list in an input may belong to the present element, as may one that the loop creates.
       boolean outlivesLoop = target.createdInLoop == null && target.input == null;
-      mark(call.receiver(), outlivesLoop ? Impurity.either(order, loop) : order, true);
+      Impurity ofState = target.isFieldOfState ? loopUnlessLookup() : null;
+      mark(call.receiver(), Impurity.either(order, outlivesLoop ? loop : ofState), true);
     }
+  }
+
+  private @Nullable Impurity loopUnlessLookup() {
+    return testsEquality(call.site().run().method) ? null : call.site().loop();
+  }
+
+  /** Returns whether the call picks elements of which the next call takes only the number. */
+  private boolean isOnlyCounted() {
+    return call.name().matches("find(Any|First)|limit|skip")
+        && call.site().run().method.instructions.get(call.site().at() + 1)
+            instanceof InvokeInstruction next
+        && next.name().stringValue().matches("isPresent|isEmpty|count");
   }
 
   /** Returns the order of a collection that is turned into a text. */
@@ -148,12 +165,14 @@ record SetOrders(Flows flows, Call call) {
                 flows.code.load(body.owner()),
                 body.methodName(),
                 MethodTypeDesc.ofDescriptor(body.lookupDescriptor()));
-        return code == null
-            ? body.methodName().startsWith("equals")
-            : IntStream.range(0, code.instructions.size()).anyMatch(code::testsEquality);
+        return code == null ? body.methodName().startsWith("equals") : testsEquality(code);
       }
     }
     return false;
+  }
+
+  private static boolean testsEquality(MethodCode code) {
+    return IntStream.range(0, code.instructions.size()).anyMatch(code::testsEquality);
   }
 
   private static boolean isSequence(Class<?> type) {

@@ -4,19 +4,24 @@ import static io.pekkoraft.testkit.purity.HandlerPurity.finding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.replicated.Command;
+import io.pekkoraft.replicated.HandlerContext;
 import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Query;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.Update;
+import java.text.MessageFormat;
 import java.time.Clock;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +45,7 @@ import org.slf4j.LoggerFactory;
 /** No handler of this class is ever run. */
 @SuppressWarnings({ // the handlers make these mistakes on purpose
   "StringCaseLocaleUsage",
+  "JavaUtilDate",
   "JavaTimeDefaultTimeZone"
 })
 class HandlerPurityTest {
@@ -514,6 +520,307 @@ class HandlerPurityTest {
     assertImpure("UUID.randomUUID()", new Scheduler(false, new RandomIds()));
     Random random = new Random(1);
     assertImpure("a variable that a lambda", with((jobs, _) -> noting(jobs, random.nextInt())));
+  }
+
+  private abstract static class Handling extends Replicated<Jobs> {
+    Handling() {
+      super("jobs");
+    }
+
+    abstract Object reply(Jobs jobs, Job job, HandlerContext context);
+
+    @Override
+    protected Jobs emptyState() {
+      return EMPTY;
+    }
+
+    @Override
+    protected Handlers<Jobs> handlers() {
+      return newHandlers()
+          .onCommand(Job.class, (jobs, job, context) -> Update.of(jobs, reply(jobs, job, context)));
+    }
+  }
+
+  private static String acceptedId() {
+    Supplier<UUID> ids = () -> UUID.randomUUID();
+    return ids.get().toString();
+  }
+
+  @Test
+  void a_finding_names_the_line_that_accepts_it() {
+    assertImpure(
+        "src/test/resources/raft-deterministic.txt: Instant.now() at "
+            + Job.class.getName()
+            + ".isLate",
+        Replicated.of("jobs", EMPTY, Job.class, (jobs, job) -> noting(jobs, job.isLate())));
+  }
+
+  @Test
+  void an_accepted_call_hides_no_other() {
+    assertPure(Replicated.of("jobs", EMPTY, Job.class, (jobs, _) -> noting(jobs, acceptedId())));
+    assertImpure(
+        "Math.random()",
+        Replicated.of(
+            "jobs", EMPTY, Job.class, (jobs, _) -> noting(jobs, acceptedId() + Math.random())));
+  }
+
+  @Test
+  void a_fixed_clock_is_as_pure_as_its_instant() {
+    assertPure(
+        new Handling() {
+          @Override
+          Object reply(Jobs jobs, Job job, HandlerContext context) {
+            return List.of(
+                LocalDate.now(Clock.fixed(context.now(), ZoneOffset.UTC)),
+                InstantSource.fixed(context.now()).instant());
+          }
+        });
+    assertImpure(
+        "Instant.now()",
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, _) -> noting(jobs, InstantSource.fixed(Instant.now()).millis())));
+    assertImpure(
+        "LocalDate.now",
+        Replicated.of(
+            "jobs", EMPTY, Job.class, (jobs, _) -> noting(jobs, LocalDate.now(Clock.systemUTC()))));
+  }
+
+  private static Replicated<Jobs> refusing(boolean byClock) {
+    return new Replicated<>("jobs") {
+      @Override
+      protected Jobs emptyState() {
+        return EMPTY;
+      }
+
+      @Override
+      protected Handlers<Jobs> handlers() {
+        return newHandlers()
+            .onCommand(
+                Job.class,
+                (_, job) -> {
+                  if (byClock ? job.isLate() : job.id().isEmpty()) {
+                    return Update.refuse("not one of " + WORKERS);
+                  }
+                  return Update.reply("ok");
+                });
+      }
+    };
+  }
+
+  @Test
+  void the_reason_of_a_refusal_may_be_impure_but_its_condition_may_not() {
+    assertPure(refusing(false));
+    assertImpure("Instant.now()", refusing(true));
+  }
+
+  @Test
+  void a_set_may_be_asked_whether_it_has_a_match() {
+    assertPure(
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, job) ->
+                noting(jobs, WORKERS.stream().filter(job.id()::startsWith).findAny().isPresent())));
+  }
+
+  @Test
+  void a_locale_or_seed_may_be_given_later() {
+    assertPure(
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, job) ->
+                noting(
+                    jobs,
+                    DateTimeFormatter.ofPattern("EEE").localizedBy(Locale.US).format(job.day()))));
+    assertPure(
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, job) -> {
+              Random random = new Random();
+              random.setSeed(job.id().length());
+              return noting(jobs, random.nextInt());
+            }));
+  }
+
+  @Test
+  void the_environment_and_the_texts_of_old_classes_are_found() {
+    assertImpure(
+        "System.getenv",
+        Replicated.of(
+            "jobs", EMPTY, Job.class, (jobs, _) -> noting(jobs, "on " + System.getenv("HOST"))));
+    assertImpure(
+        "System.getProperty",
+        Replicated.of(
+            "jobs", EMPTY, Job.class, (jobs, _) -> noting(jobs, System.getProperty("host", ""))));
+    assertImpure(
+        "Date.toString()",
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, job) -> noting(jobs, Date.from(job.due()).toString())));
+    assertImpure(
+        "MessageFormat.format",
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, _) -> noting(jobs, MessageFormat.format("{0} jobs", 1000))));
+    assertPure(
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, job) -> noting(jobs, MessageFormat.format("job {0}", job.id()))));
+  }
+
+  @Test
+  void a_loop_over_a_set_may_not_append_to_the_state() {
+    assertImpure(
+        "Set.of",
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, _) -> {
+              for (String worker : WORKERS) {
+                jobs.lines().add(worker + "!");
+              }
+              return jobs;
+            }));
+    assertPure(
+        Replicated.of(
+            "jobs",
+            EMPTY,
+            Job.class,
+            (jobs, job) -> {
+              for (String worker : WORKERS) {
+                if (worker.equals(job.id())) {
+                  jobs.lines().add(worker);
+                }
+              }
+              return jobs;
+            }));
+  }
+
+  @Test
+  void a_loop_over_a_set_may_not_request_effects() {
+    assertImpure(
+        "Set.of",
+        new Handling() {
+          @Override
+          Object reply(Jobs jobs, Job job, HandlerContext context) {
+            WORKERS.forEach(worker -> context.effect(new Job(worker, job.day(), job.due())));
+            return "sent";
+          }
+        });
+  }
+
+  sealed interface Term extends Command<Object> {
+    long value();
+
+    record Sum(Term left, Term right) implements Term {
+      @Override
+      public long value() {
+        return left.value() + right.value();
+      }
+    }
+
+    record Difference(Term left, Term right) implements Term {
+      @Override
+      public long value() {
+        return left.value() - right.value();
+      }
+    }
+
+    record Product(Term left, Term right) implements Term {
+      @Override
+      public long value() {
+        return left.value() * right.value();
+      }
+    }
+
+    record Quotient(Term left, Term right) implements Term {
+      @Override
+      public long value() {
+        return left.value() / right.value();
+      }
+    }
+
+    record Rest(Term left, Term right) implements Term {
+      @Override
+      public long value() {
+        return left.value() % right.value();
+      }
+    }
+
+    record And(Term left, Term right) implements Term {
+      @Override
+      public long value() {
+        return left.value() & right.value();
+      }
+    }
+
+    record Or(Term left, Term right) implements Term {
+      @Override
+      public long value() {
+        return left.value() | right.value();
+      }
+    }
+  }
+
+  record Today() implements Command<Object> {}
+
+  static final class Calculator extends Replicated<Jobs> {
+    private final boolean readsClock;
+
+    Calculator(boolean readsClock) {
+      super("terms");
+      this.readsClock = readsClock;
+    }
+
+    @Override
+    protected Jobs emptyState() {
+      return EMPTY;
+    }
+
+    @Override
+    protected Handlers<Jobs> handlers() {
+      return newHandlers()
+          .onCommand(Term.class, (_, term) -> Update.reply(term.value()))
+          .onCommand(
+              Today.class, (_, _) -> Update.reply(readsClock ? LocalDate.now() : LocalDate.EPOCH));
+    }
+  }
+
+  @Test
+  void a_recursive_type_does_not_hide_the_clock_of_another_handler() {
+    assertImpure("LocalDate.now()", new Calculator(true));
+  }
+
+  @Test
+  void a_handler_that_is_too_large_is_named_and_uses_up_no_steps_of_another() {
+    List<String> notes = new ArrayList<>();
+    assertThat(
+            new HandlerPurity(Calculator.class, 100, notes::add)
+                .analyze(new Calculator(true), List.of()))
+        .hasValueSatisfying(text -> assertThat(text).contains("LocalDate.now()"));
+
+    var unused =
+        new HandlerPurity(Calculator.class, 100, notes::add)
+            .analyze(new Calculator(false), List.of());
+    assertThat(notes)
+        .singleElement()
+        .asString()
+        .contains("the handler of Term of 'terms' is too large");
   }
 
   private static Replicated<Jobs> with(BiFunction<Jobs, Job, Jobs> handler) {
