@@ -51,8 +51,8 @@ public final class Compatibility {
    *     order to the empty state, and must be the same in every run
    * @param file the file for this definition. Maven and Gradle resolve a relative path against the
    *     module's directory
-   * @throws AssertionError if a change is not safe, a handler is not deterministic, a class of
-   *     commands has no example, or the file is missing or incomplete
+   * @throws AssertionError if a change is not safe, a handler is not deterministic, a new example
+   *     fails, a class of commands has no example, or the file is missing or incomplete
    * @throws IllegalArgumentException if there are no examples, or an example cannot be sent
    */
   public static void check(Replicated<?> definition, List<?> examples, Path file) {

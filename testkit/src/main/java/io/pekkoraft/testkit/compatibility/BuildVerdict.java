@@ -2,6 +2,8 @@ package io.pekkoraft.testkit.compatibility;
 
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.testkit.compatibility.CheckedBuild.Replay;
+import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +86,15 @@ public record BuildVerdict(List<Incompatibility> findings, String text, List<Str
       // An accepted change may alter the bytes, which the next check takes from the last run.
       boolean mayDiffer = end == runs.size() && !findings.isEmpty();
       if (isNew || mayDiffer || !hasCommands(build, runs.get(end - 1), examples)) {
-        RecordedRun run = build.run(version, examples);
+        Replay replay = new Replay(build, version);
+        RecordedRun run = replay.run(version, examples);
+        if (version == newest) { // an earlier version must keep a bug that a later one corrects
+          replay.failures.forEach((step, cause) -> {
+            if (recorded == null || !hasStep(build, recorded, step)) {
+              findings.add(failing(build.text(step.command()), cause));
+            }
+          });
+        }
         if (!isNew && run.startsWith(runs.get(end - 1))) {
           runs.set(end - 1, run);
           additions.add(NEW_EXAMPLES);
@@ -126,6 +136,21 @@ public record BuildVerdict(List<Incompatibility> findings, String text, List<Str
                 upgrades),
             build);
     return new BuildVerdict(findings, now, additions.stream().distinct().toList());
+  }
+
+  private static boolean hasStep(CheckedBuild build, RecordedBuild recorded, Step step) {
+    return recorded.runs().stream()
+        .flatMap(run -> run.steps().stream())
+        .anyMatch(old ->
+            old.reply().equals(step.reply()) && build.areSame(old.command(), step.command()));
+  }
+
+  private static Incompatibility failing(String example, String cause) {
+    return Incompatibility.of(
+        "The example %s fails: %s".formatted(example, cause),
+        "Its sender would get an error, and later releases would have to keep that behavior.",
+        "Correct the handler or the serializer, or refuse the command with Update.refuse. If the"
+            + " handler is released, correct it in a new version.");
   }
 
   private static boolean hasCommands(

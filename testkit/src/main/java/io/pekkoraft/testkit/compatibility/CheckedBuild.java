@@ -7,6 +7,7 @@ import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.testkit.compatibility.RecordedRun.Step;
 import io.pekkoraft.testkit.workload.StandaloneLog;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -26,6 +27,11 @@ interface CheckedBuild extends ValueText {
   byte[] inLog(RecordedValue command);
 
   RecordedValue reply(byte[] result);
+
+  /** Returns the cause if a result is neither a reply nor a refusal, and otherwise null. */
+  default @Nullable String failureIn(byte[] result) {
+    return null;
+  }
 
   RecordedValue state(StateMachine machine);
 
@@ -83,6 +89,9 @@ interface CheckedBuild extends ValueText {
 
   /** Applies commands to a new state machine, one by one. */
   final class Replay {
+    /** The steps that have failed, with their causes. */
+    final Map<Step, String> failures = new LinkedHashMap<>();
+
     private final CheckedBuild build;
     private final StateMachine machine;
     private final ProtocolState protocol = new ProtocolState();
@@ -132,7 +141,12 @@ interface CheckedBuild extends ValueText {
           machine instanceof VaryingResults varying
               ? "%016x".formatted(varying.digestOf(result))
               : "";
-      return new Step(command, build.reply(result), digest, state(), requests);
+      Step step = new Step(command, build.reply(result), digest, state(), requests);
+      String failure = build.failureIn(result);
+      if (failure != null) {
+        failures.put(step, failure);
+      }
+      return step;
     }
   }
 

@@ -76,6 +76,13 @@ final class ReplicatedBuild implements CheckedBuild {
     return sorted(bytes);
   }
 
+  @Override
+  public @Nullable String failureIn(byte[] result) {
+    return ReplicatedInternals.replyIn(result) != null || ReplicatedInternals.isRefusal(result)
+        ? null
+        : ReplicatedInternals.whyNoReplyIn(result);
+  }
+
   private RecordedValue sorted(byte[] bytes) {
     RecordedValue value = RecordedValue.of(bytes);
     return values.tryRead(value).map(values::write).orElse(value);
