@@ -190,9 +190,12 @@ final class TimersAndWatches implements AutoCloseable {
     startTimers(ref, timers / 2, Instant.EPOCH); // warms up
     lateness(ref);
     hearing(ref, systems.get(leader));
+    // The first of each three warms up.
+    for (int count : List.of(timers / 100, timers / 100, timers / 10)) {
+      manyWatchers(ref, systems.get(leader), count);
+    }
     for (int count : List.of(timers / 10, timers / 10, timers)) {
       manyTimers(ref, count);
-      manyWatchers(ref, systems.get(leader), count / 10);
     }
   }
 
@@ -282,9 +285,13 @@ final class TimersAndWatches implements AutoCloseable {
 
   private void manyWatchers(ReplicatedRef<Long> ref, ActorSystem<?> system, int count) {
     Semaphore heard = new Semaphore(0);
+    // A first batch pays for the threads and the tables that all watchers share.
+    Semaphore ofFirst = new Semaphore(0);
+    SharedKillSwitch first = watch(ref, system, count, ofFirst);
     long heap = heapBytes();
     SharedKillSwitch end = watch(ref, system, count, heard);
     long bytes = heapBytes() - heap;
+    first.shutdown();
     double millis = medianMillis(21, () -> nanosUntilHeard(ref, heard, count));
     end.shutdown();
     out.printf(
