@@ -9,6 +9,8 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,6 +72,21 @@ class AgendaFormatTest {
 
     assertThat(clocks.toBytes()).asHexString().isEqualTo("0D00200000000000000030000000000000");
     assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo(SNAPSHOT);
+  }
+
+  @Test
+  void a_snapshot_remembers_which_commands_have_filled_a_table() throws IOException {
+    SoftLimit.Size full = new SoftLimit.Size(1, 1);
+    SoftLimit written = new SoftLimit(full);
+    written.applied("A", new SoftLimit.Size(0, 0), full);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    written.write(new DataOutputStream(out));
+    SoftLimit read = new SoftLimit(full);
+    read.read(new DataInputStream(new ByteArrayInputStream(out.toByteArray())));
+
+    assertThat(out.toByteArray()).asHexString().isEqualTo("00000001000141");
+    assertThat(read.refuses("A", full)).isTrue();
+    assertThat(read.refuses("B", full)).isFalse();
   }
 
   @Test

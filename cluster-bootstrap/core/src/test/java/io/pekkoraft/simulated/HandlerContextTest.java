@@ -163,7 +163,6 @@ final class HandlerContextTest {
     try (var alarms = new AlarmProcesses()) {
       alarms.ask("a", new Repeat());
       alarms.ask("a", new ManyTimers("", 99_999));
-      alarms.restartFromSnapshots(SECOND);
 
       RaftRequestException full =
           alarms.failure(alarms.on("b", ref -> ref.ask(new ManyTimers("more", 1))));
