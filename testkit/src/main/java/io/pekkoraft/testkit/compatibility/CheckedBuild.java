@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The code under test: a replicated state, or a state machine of the byte API. */
-interface CheckedBuild extends ValueText {
+interface CheckedBuild extends ValueLines {
 
   String group();
 

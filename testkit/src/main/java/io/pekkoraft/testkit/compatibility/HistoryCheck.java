@@ -155,13 +155,13 @@ final class HistoryCheck {
   private static String difference(String one, String other) {
     return " has changed.\n    recorded: %s\n    now:      %s%s"
         .formatted(
-            ValueText.excerpt(one, other),
-            ValueText.excerpt(other, one),
+            ValueLines.excerpt(one, other),
+            ValueLines.excerpt(other, one),
             one.equals(other) ? LOOK_ALIKE : "");
   }
 
   private String shown(RecordedValue value) {
-    return ValueText.excerpt(build.text(value));
+    return ValueLines.excerpt(build.text(value));
   }
 
   private static String cause(Throwable thrown) {

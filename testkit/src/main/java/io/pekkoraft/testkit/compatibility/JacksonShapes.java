@@ -352,7 +352,7 @@ final class JacksonShapes {
 
   /** Quotes a name that the file could not hold as it is. */
   private static String plain(String name) {
-    String line = ValueText.oneLine(name);
+    String line = ValueLines.oneLine(name);
     return line.isEmpty() || !line.equals(line.strip()) ? '"' + line + '"' : line;
   }
 }

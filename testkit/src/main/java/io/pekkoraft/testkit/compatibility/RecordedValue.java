@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.compatibility;
 
 import java.util.Base64;
 
-/** A serialized command, reply, state or effect. {@link ValueText} shows it to people. */
+/** A serialized command, reply, state or effect. {@link ValueLines} shows it to people. */
 record RecordedValue(String base64) {
   static final RecordedValue NONE = new RecordedValue("");
 

@@ -57,7 +57,7 @@ final class RecordingLines {
     if (next == lines.size()) {
       return new DamagedException("it ends too early");
     }
-    String line = ValueText.oneLine(lines.get(next));
+    String line = ValueLines.oneLine(lines.get(next));
     return new DamagedException(
         "line " + (next + 1) + " is unexpected: " + line.substring(0, Math.min(60, line.length())));
   }

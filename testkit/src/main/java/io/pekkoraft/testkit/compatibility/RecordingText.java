@@ -22,7 +22,7 @@ final class RecordingText {
 
   private RecordingText() {}
 
-  static String write(RecordedBuild recording, ValueText texts) {
+  static String write(RecordedBuild recording, ValueLines texts) {
     List<String> lines = new ArrayList<>();
     lines.add("# Written by Compatibility.check. Keep it in version control, and do not edit it.");
     lines.add("# The lines with bytes are only for the check. The others say the same for people.");

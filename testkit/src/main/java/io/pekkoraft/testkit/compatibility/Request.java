@@ -36,7 +36,7 @@ record Request(String line, RecordedValue value) {
   }
 
   private static Request ofTimer(String name, String event, RecordedValue command) {
-    String escaped = ValueText.oneLine(name.replace("\\", "\\\\"));
+    String escaped = ValueLines.oneLine(name.replace("\\", "\\\\"));
     return new Request("timer \"%s\" %s".formatted(escaped, event), command);
   }
 

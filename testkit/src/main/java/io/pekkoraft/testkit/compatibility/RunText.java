@@ -26,7 +26,7 @@ final class RunText {
   /**
    * @param start the word for the state before the first command
    */
-  void write(List<String> lines, String start, RecordedRun run, ValueText texts) {
+  void write(List<String> lines, String start, RecordedRun run, ValueLines texts) {
     wrap(lines, "  " + start + " ", texts.text(run.empty()));
     wrap(lines, BYTES, "[" + states.write(run.empty()) + "]");
     RecordedValue state = run.empty();
@@ -55,7 +55,7 @@ final class RunText {
 
   /** Breaks a long text, if possible after a comma or at a space. */
   private static void wrap(List<String> lines, String label, String text) {
-    String whole = ValueText.oneLine(text).strip();
+    String whole = ValueLines.oneLine(text).strip();
     String start = label;
     int from = 0;
     while (start.length() + whole.length() - from > WIDTH) {

@@ -32,7 +32,7 @@ import scala.Option;
  * Writes, reads and compares values with the application's serializers. It looks into those that
  * Jackson writes, and loads no class of Jackson for the others.
  */
-final class StoredValues implements ValueText {
+final class StoredValues implements ValueLines {
   private static final String JACKSON = "org.apache.pekko.serialization.jackson.";
 
   private static final String UNREADABLE = "a value that cannot be read";
@@ -155,7 +155,7 @@ final class StoredValues implements ValueText {
             && one.serializer == other.serializer
             && one.manifest.equals(other.manifest)
         ? jackson.changes(one.payload(), other.payload())
-        : ValueText.super.changes(before, now);
+        : ValueLines.super.changes(before, now);
   }
 
   Object read(RecordedValue value) {

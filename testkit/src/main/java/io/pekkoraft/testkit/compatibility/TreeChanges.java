@@ -36,7 +36,7 @@ final class TreeChanges {
     } else if (now.isMissingNode()) {
       lines.add(path + " is removed");
     } else if (before.isTextual() && now.isTextual()) {
-      lines.add(path + " = " + ValueText.excerpt(now.toString(), before.toString()));
+      lines.add(path + " = " + ValueLines.excerpt(now.toString(), before.toString()));
     } else {
       lines.add(path + " = " + now);
     }
@@ -51,7 +51,7 @@ final class TreeChanges {
     } else if (lost.equals(gained)) {
       gained.forEach(i -> compare(path + "[" + i + "]", before.get(i), now.get(i)));
     } else {
-      lost.forEach(i -> lines.add(path + " loses " + ValueText.excerpt(before.get(i).toString())));
+      lost.forEach(i -> lines.add(path + " loses " + ValueLines.excerpt(before.get(i).toString())));
       gained.forEach(i -> lines.add(path + " gains " + now.get(i) + " at " + i));
     }
   }

@@ -3,7 +3,7 @@ package io.pekkoraft.testkit.compatibility;
 import java.util.List;
 
 /** Shows recorded values to people. These texts are never compared. */
-interface ValueText {
+interface ValueLines {
   int SHOWN_CHARS = 300;
 
   String text(RecordedValue value);
