@@ -5,7 +5,6 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Effect;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.ApplicationErrors;
-import io.pekkoraft.log.Printable;
 import io.pekkoraft.machine.AgendaChange;
 import io.pekkoraft.machine.AgendaContext;
 import io.pekkoraft.machine.ChangedByReaderException;
@@ -20,8 +19,6 @@ import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.values.Remedies;
 import io.pekkoraft.values.ValueDigest.OfSameObject;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -36,8 +33,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the handlers of a {@link Replicated} state on one member.
@@ -57,17 +52,14 @@ final class ReplicatedMachine<S>
         CheckedState,
         LeavesArraysAlone,
         UsesAgenda {
-  private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
-  private static final byte[] NO_REASON = {};
+  private static final byte[] NO_REPLY = {};
 
   /**
    * If the table of idempotency keys is larger than this, snapshots are written in the background,
    * so that writing the table does not delay commands.
    */
   private static final long MANY_KEYS_BYTES = 4L << 20;
-
-  private static final int SNAPSHOT_FORMAT = 0xE1;
 
   /**
    * Limits how often a test checks that the state survives a serialization round trip. A state
@@ -84,7 +76,7 @@ final class ReplicatedMachine<S>
   private final SerializerWatch serializer;
   private final RoundTripCheck roundTrip;
   private final ValueDigests digests;
-  private final ClassLoader loader;
+  private final ReplyWriter replies;
   private final Set<Class<?>> watchedQueries = new HashSet<>();
 
   /** The classes of queries whose handler has changed the state. It is not run again. */
@@ -142,7 +134,7 @@ final class ReplicatedMachine<S>
     handlers = Objects.requireNonNull(definition.handlers(), "handlers() returned null");
     appliesQuickly = definition.appliesQuickly();
     values = new SerializedValues(system);
-    loader = system.dynamicAccess().classLoader();
+    replies = new ReplyWriter(name, values, system.dynamicAccess().classLoader());
     agendaVersion = handlers.agendaVersion();
     effects = EffectCalls.of(handlers, values, system);
     LongSupplier clock = TimeAndChance.of(system)::monotonicNanos;
@@ -319,10 +311,10 @@ final class ReplicatedMachine<S>
                 + e,
             e);
       }
-      log(command, e);
+      replies.report(command, e);
       changed(command, false);
       return ThrownRefusals.hasTypeOfRefusal(e)
-          ? refusal(command, before, "the handler threw " + e, NO_REASON)
+          ? refusal(command, before, "the handler threw " + e, ReplyWriter.NO_REASON)
           : ReplyLayout.noReply(
               "its handler failed, and only its changes in place remain. To refuse a"
                   + " command, return Update.refuse. The handler threw "
@@ -333,7 +325,8 @@ final class ReplicatedMachine<S>
     if (reason != null) {
       changed(command, false);
       String named = reason instanceof Enum<?> one ? one.name() : reason.getClass().getName();
-      return refusal(command, before, "the handler refused it with " + named, written(reason));
+      return refusal(
+          command, before, "the handler refused it with " + named, replies.reason(reason));
     }
     @SuppressWarnings("ReferenceEquality")
     boolean isReplaced = update.stateOr(state) != state;
@@ -348,10 +341,10 @@ final class ReplicatedMachine<S>
       comparison.accept(state);
     }
     if (!hasSender) {
-      return NO_REASON;
+      return NO_REPLY;
     }
     digests.replied(update.reply());
-    return reply(update.reply());
+    return replies.reply(update.reply());
   }
 
   /**
@@ -427,60 +420,9 @@ final class ReplicatedMachine<S>
     }
   }
 
-  /**
-   * Encodes a handler's refusal, which says "not done" only if the state is seen to be unchanged. A
-   * change in place is not undone, because that would need a copy of the state before each command.
-   */
   private byte[] refusal(Object command, @Nullable OfSameObject before, String why, byte[] reason) {
-    return switch (watch.afterRefusal(command.getClass(), before, state)) {
-      case UNCHANGED -> ReplyLayout.refusedByHandler(true, why, reason);
-      case UNKNOWN ->
-          ReplyLayout.refusedByHandler(
-              false,
-              "the state is too large to verify at this rate that it is unchanged, and " + why,
-              reason);
-      case FILLED ->
-          ReplyLayout.refusedByHandler(
-              false, "a field of the state, perhaps a cache, was filled before " + why, reason);
-      case CHANGED -> {
-        String mistake =
-            ("the handler of %s changed the state in place and then gave up, so the command is"
-                    + " partly done. Check a command before the first change")
-                .formatted(command.getClass().getName());
-        LOG.warn("'{}': {}", name, mistake);
-        ApplicationErrors.report("a command is partly done", new IllegalStateException(mistake));
-        yield ReplyLayout.refusedByHandler(
-            false, "the state was changed in place before " + why, NO_REASON);
-      }
-    };
-  }
-
-  private byte[] written(Object reason) {
-    byte[] reply = reply(reason);
-    return ReplyLayout.isReplied(reply) ? ReplyLayout.value(reply) : NO_REASON;
-  }
-
-  private void log(Object message, Exception thrown) {
-    String type = message.getClass().getName();
-    if (ThrownRefusals.isDeliberate(thrown, loader)) {
-      LOG.debug("'{}': the handler of {} refused it", name, type, thrown);
-    } else {
-      LOG.warn("'{}': the handler of {} failed", name, type, thrown);
-      ApplicationErrors.report("the handler of " + type + " threw", thrown);
-    }
-  }
-
-  private byte[] reply(Object reply) {
-    try {
-      return ReplyLayout.replied(values.writeUnchanged("the reply", reply));
-    } catch (UnserializableException e) {
-      LOG.warn("'{}': {}", name, Printable.of(e.getMessage()));
-      ApplicationErrors.report("a reply cannot be serialized", e);
-      String why = String.valueOf(e.getMessage());
-      return e.isChange()
-          ? ReplyLayout.withheld(why, ReplyLayout.replied(values.write("the reply", reply)))
-          : ReplyLayout.noReply(why);
-    }
+    var verdict = watch.afterRefusal(command.getClass(), before, state);
+    return replies.refusal(command, verdict, why, reason);
   }
 
   @Override
@@ -493,7 +435,7 @@ final class ReplicatedMachine<S>
     }
     int needed = RequestLayout.checkedVersion(bytes);
     if (needed > 0) {
-      return needed > version ? tooEarly(needed) : reply(version);
+      return needed > version ? tooEarly(needed) : replies.reply(version);
     }
     if (!RequestLayout.isQuery(bytes)) {
       return ReplyLayout.refused("these bytes are no query of a replicated state");
@@ -517,11 +459,11 @@ final class ReplicatedMachine<S>
     boolean isSuspect = watchedQueries.add(type) || serializer.refusal() != null;
     OfSameObject before = isSuspect ? watch.beforeAtAnyCost(state) : watch.before(state);
     try {
-      return reply(
+      return replies.reply(
           Objects.requireNonNull(
               handler.function().apply(state, query), "the reply is null; reply with an Optional"));
     } catch (Exception e) {
-      log(query, e);
+      replies.report(query, e);
       return ReplyLayout.refused("the handler threw " + e);
     } finally {
       requireUnchanged(before, type);
@@ -530,10 +472,10 @@ final class ReplicatedMachine<S>
 
   private byte[] wholeState() {
     if (!isInUse) {
-      return reply(values.read(STATE, emptyState));
+      return replies.reply(values.read(STATE, emptyState));
     }
     try {
-      return serializer.write(state, () -> reply(state));
+      return serializer.write(state, () -> replies.reply(state));
     } catch (UnserializableException e) {
       ChangedByReaderException change = serializer.takeChange();
       if (change != null) {
@@ -592,40 +534,21 @@ final class ReplicatedMachine<S>
    * could rebuild it are deleted after the snapshot.
    */
   private CapturedState serialized() throws IOException {
-    byte[] bytes;
     try {
-      bytes = isInUse ? roundTrip.write(state) : emptyState;
+      return new SnapshotLayout(isInUse, isInUse ? roundTrip.write(state) : emptyState);
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }
-    boolean wasInUse = isInUse;
-    return to -> {
-      DataOutputStream out = new DataOutputStream(to);
-      out.writeByte(SNAPSHOT_FORMAT);
-      out.writeBoolean(wasInUse);
-      out.writeInt(bytes.length);
-      out.write(bytes);
-      out.flush();
-    };
   }
 
   @Override
   public void restore(InputStream from) throws IOException {
-    DataInputStream in = new DataInputStream(from);
-    boolean isKnown = in.read() == SNAPSHOT_FORMAT;
-    boolean wasInUse = isKnown && in.readBoolean();
-    int length = isKnown ? in.readInt() : -1;
-    byte[] bytes = in.readNBytes(Math.max(0, length));
-    if (bytes.length != length) {
-      throw new IOException(
-          "the snapshot of '%s' was written by another kind of state machine, or by a newer library"
-              .formatted(name));
-    }
+    SnapshotLayout snapshot = SnapshotLayout.read(name, from);
     try {
-      state = asState(values.read(STATE, bytes));
-      isInUse = wasInUse;
-      emptyState = wasInUse ? emptyState : bytes;
-      isRestored = wasInUse;
+      state = asState(values.read(STATE, snapshot.state()));
+      isInUse = snapshot.isInUse();
+      emptyState = isInUse ? emptyState : snapshot.state();
+      isRestored = isInUse;
       changeCount++;
       roundTrip.restored();
     } catch (UnserializableException e) {
