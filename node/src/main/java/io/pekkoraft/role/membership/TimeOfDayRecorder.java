@@ -3,6 +3,7 @@ package io.pekkoraft.role.membership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.UsesAgenda;
@@ -108,11 +109,17 @@ public final class TimeOfDayRecorder {
     return pending;
   }
 
-  /** If the first clocks disagree, those of the other voters may soon tell which is right. */
+  /**
+   * If the first clocks disagree, those of the other members may soon tell which is right. After a
+   * restore, those members first have to join. The wait is short, because they may never come.
+   */
   private boolean awaitsMoreClocks(Range bounds) {
-    long patienceNanos = 2 * node.settings().electionTimeoutNanos();
-    return bounds.high - bounds.low > patienceNanos
-        && node.monotonicNanos() - beganNanos < patienceNanos;
+    long timeoutNanos = node.settings().electionTimeoutNanos();
+    long waitedNanos = node.monotonicNanos() - beganNanos;
+    boolean disagree = bounds.high - bounds.low > 2 * timeoutNanos;
+    return isRegrowing()
+        ? (disagree || clocks.size() == 1) && waitedNanos < 4 * timeoutNanos
+        : disagree && waitedNanos < 2 * timeoutNanos;
   }
 
   private static boolean corrects(Range bounds, Range offset) {
@@ -122,10 +129,30 @@ public final class TimeOfDayRecorder {
   /** Returns the bounds of the offset from the log time, or null until a majority has answered. */
   private @Nullable Range boundsOfMajority() {
     clocks.put(node.self(), own());
-    Configuration members = node.state().configuration();
+    Configuration members = counted();
     long low = members.reachedByMajority(voter -> clocks.getOrDefault(voter, Range.ANY).low);
     long high = -members.reachedByMajority(voter -> -clocks.getOrDefault(voter, Range.ANY).high);
     return low == Range.ANY.low ? null : new Range(low, high).plus(-logTime.at(beganNanos));
+  }
+
+  /** Returns the members whose clocks count, as voters. */
+  private Configuration counted() {
+    Configuration present = node.state().configuration();
+    return isRegrowing()
+        ? new Configuration(
+            present.members().stream()
+                .filter(member -> present.isVoter(member.id()) || clocks.containsKey(member.id()))
+                .toList())
+        : present;
+  }
+
+  /**
+   * Returns whether the group was restored or recovered, and has too few voters to outvote a wrong
+   * clock. The nodes that join it tell their clocks as learners, long before they have its state.
+   */
+  private boolean isRegrowing() {
+    Configuration present = node.state().configuration();
+    return node.state().term() > GroupIdentity.TERMS && !present.hasVoters(3) && !present.isJoint();
   }
 
   /**
