@@ -22,7 +22,8 @@ final class AcceptedOrigins {
   AcceptedOrigins(Class<?> home) {
     for (URL url : home.getClassLoader().resources(FILE).toList()) {
       try (InputStream file = url.openStream()) {
-        new String(file.readAllBytes(), UTF_8).lines().map(String::strip).forEach(lines::add);
+        String text = new String(file.readAllBytes(), UTF_8).replace("\uFEFF", "");
+        text.lines().map(String::strip).forEach(lines::add);
       } catch (IOException e) {
         throw new UncheckedIOException("cannot read " + url, e);
       }
