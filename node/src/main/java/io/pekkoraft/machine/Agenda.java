@@ -143,7 +143,11 @@ final class Agenda {
   }
 
   String lackOfRoom(String commandClass, EffectTable effects) {
-    boolean lacksTimers = timerLimit.refuses(kindOf(commandClass), timersBefore());
+    // Timers that fire are what makes room, so they go on until they have doubled the table.
+    Size timers = timersBefore();
+    boolean lacksTimers =
+        timerLimit.refuses(kindOf(commandClass), timers)
+            && (firing == null || timerLimit.isDoubled(timers));
     boolean lacksEffects = effectLimit.refuses(kindOf(commandClass), effects.size());
     if (lacksTimers) {
       return "the timers have reached their limit of %d, or of %d MiB: try again when some have fired or been cancelled"

@@ -31,6 +31,10 @@ final class SoftLimit {
     return fillers.contains(kind);
   }
 
+  boolean isDoubled(Size size) {
+    return size.count >= 2 * limit.count || size.bytes >= 2 * limit.bytes;
+  }
+
   void applied(String kind, Size before, Size size) {
     if ((size.count >= limit.count && size.count > before.count)
         || (size.bytes >= limit.bytes && size.bytes > before.bytes)) {

@@ -29,14 +29,14 @@ public interface HandlerContext {
    * Returns the time at which the leader accepted the command. It is the same on all members and in
    * every replay, and never goes back. It follows the clocks of a majority of the voters, so one
    * wrong clock among three does not move it. A restore or a recovery sets it anew, by the clock of
-   * the one member that the group then has.
+   * the restored member, unless two nodes that join it at once agree on another time.
    */
   Instant now();
 
   /**
    * Returns a number that is greater than that of every earlier command, such as a fencing token
-   * for a claim. Unlike a counter in the state, it also grows across a restore, unless the clock of
-   * the restored member is behind.
+   * for a claim. Unlike a counter in the state, it also grows across a restore, unless the time was
+   * ahead before the restore, or is behind after it.
    */
   long token();
 

@@ -551,6 +551,7 @@ final class ReplicatedMachine<S>
       isRestored = isInUse;
       changeCount++;
       roundTrip.restored();
+      digests.forgetEntry();
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }

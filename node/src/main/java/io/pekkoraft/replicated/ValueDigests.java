@@ -69,9 +69,14 @@ final class ValueDigests implements ComparedByValue {
   @Override
   public long takeReplyDigest() {
     long digest = requests + (reply == null ? 0 : ofReply(reply));
+    forgetEntry();
+    return digest;
+  }
+
+  /** Also called after an entry has failed halfway, so that its parts count for no other entry. */
+  void forgetEntry() {
     reply = null;
     requests = 0;
-    return digest;
   }
 
   private long ofReply(Object value) {

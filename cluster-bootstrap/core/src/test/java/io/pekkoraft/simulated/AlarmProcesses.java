@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -36,13 +37,10 @@ final class AlarmProcesses implements AutoCloseable {
       new IdentityHashMap<>();
 
   AlarmProcesses() {
-    this(2, false);
+    this(2, UnaryOperator.identity());
   }
 
-  /**
-   * @param hasClient whether a fourth process, {@code d}, runs without a member
-   */
-  AlarmProcesses(int firstVersion, boolean hasClient) {
+  AlarmProcesses(int firstVersion, UnaryOperator<ApplicationTestKit> options) {
     version = firstVersion;
     Replicated<Alarms.Rung> alarms = new Alarms(this::send);
     ApplicationTestKit kit =
@@ -52,11 +50,12 @@ final class AlarmProcesses implements AutoCloseable {
               system,
               raft.isMember() ? raft.start(alarms.upToVersion(version)) : raft.connect(alarms));
         });
-    cluster = (hasClient ? withClient(kit) : kit).start();
+    cluster = options.apply(kit).start();
     var unused = call("a", ReplicatedRef::whenReady);
   }
 
-  private static ApplicationTestKit withClient(ApplicationTestKit ofMembers) {
+  /** Adds a fourth process, {@code d}, which runs without a member. */
+  static ApplicationTestKit withClient(ApplicationTestKit ofMembers) {
     ApplicationTestKit kit = ofMembers.processes(4);
     for (String process : List.of("a", "b", "c", "d")) {
       kit =

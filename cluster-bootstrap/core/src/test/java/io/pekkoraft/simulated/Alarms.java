@@ -34,6 +34,12 @@ final class Alarms extends Replicated<Alarms.Rung> {
 
   record Repeat() implements Command<Done>, CborSerializable {}
 
+  record Split(String name, int times) implements Command<Done>, CborSerializable {}
+
+  record PoisonSoon() implements Command<Done>, CborSerializable {}
+
+  record Poison() implements Command<Done>, CborSerializable {}
+
   record ManyTimers(String prefix, int count) implements Command<Done>, CborSerializable {}
 
   record Send(String text, int count) implements Command<Done>, CborSerializable {}
@@ -102,6 +108,15 @@ final class Alarms extends Replicated<Alarms.Rung> {
               context.startTimer("repeated", Duration.ofSeconds(1), c);
               return ring(state, "repeated", context.now());
             })
+        .onCommand(Split.class, Alarms::split)
+        .onCommand(
+            PoisonSoon.class,
+            (state, c, context) -> {
+              context.startTimer("healthy", Duration.ofSeconds(1), new Repeat());
+              context.startTimer("poisoned", Duration.ofSeconds(1), new Poison());
+              return Update.none();
+            })
+        .onCommand(Poison.class, Alarms::poison)
         .onCommand(ManyTimers.class, Alarms::manyTimers)
         .onCommand(Send.class, Alarms::send)
         .onCommand(
@@ -131,6 +146,20 @@ final class Alarms extends Replicated<Alarms.Rung> {
   private static Update<Rung, Done> ring(Rung state, String name, Instant now) {
     state.rings().add(new Ring(name, now));
     return Update.done(state);
+  }
+
+  private static Update<Rung, Done> poison(Rung state, Poison c) {
+    throw new NoClassDefFoundError("on purpose");
+  }
+
+  private static Update<Rung, Done> split(Rung state, Split c, HandlerContext context) {
+    if (c.times() == 0) {
+      return ring(state, c.name(), context.now());
+    }
+    for (String name : List.of(c.name() + "l", c.name() + "r")) {
+      context.startTimer(name, Duration.ofMillis(100), new Split(name, c.times() - 1));
+    }
+    return Update.none();
   }
 
   private static Update<Rung, Done> manyTimers(Rung state, ManyTimers c, HandlerContext context) {

@@ -18,6 +18,7 @@ import io.pekkoraft.simulated.Alarms.Repeat;
 import io.pekkoraft.simulated.Alarms.Ring;
 import io.pekkoraft.simulated.Alarms.Send;
 import io.pekkoraft.simulated.Alarms.SendLater;
+import io.pekkoraft.simulated.Alarms.Split;
 import io.pekkoraft.simulated.Alarms.Stamp;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
@@ -173,6 +174,14 @@ final class HandlerContextTest {
       assertThat(alarms.rings("b")).as("a timer that restarts itself").hasSize(rings + 3);
       alarms.ask("b", new Cancel("7"));
       assertThat(alarms.ask("b", new ManyTimers("more", 1))).isEqualTo(Done.done());
+
+      alarms.ask("b", new Cancel("8"));
+      alarms.ask("b", new Split("", 2));
+      alarms.cluster.elapse(SECOND);
+      assertThat(alarms.rings("b"))
+          .as("timers that start more timers")
+          .map(Ring::name)
+          .contains("ll", "lr", "rl", "rr");
     }
   }
 
@@ -211,7 +220,7 @@ final class HandlerContextTest {
 
   @Test
   void a_running_group_gets_the_time_with_the_first_version_that_uses_it() {
-    try (var alarms = new AlarmProcesses(1, false)) {
+    try (var alarms = new AlarmProcesses(1, kit -> kit)) {
       alarms.version = 2;
       restart(alarms, "a");
       alarms.ask("a", new Note("old"));

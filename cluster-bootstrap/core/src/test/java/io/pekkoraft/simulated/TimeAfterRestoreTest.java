@@ -53,17 +53,39 @@ final class TimeAfterRestoreTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"a, P365D", "a, -PT2M", "b, -PT2M"})
+  @CsvSource({"a, P365D", "a, -PT2M"})
   void one_wrong_clock_does_not_set_the_time(String wrong, Duration error) {
-    cluster.machine(wrong).setTimeOfDayError(error);
+    cluster.skew(wrong, error);
     cluster.names().forEach(cluster::start);
 
     assertNothingIsLostOrEarly();
   }
 
   @Test
+  void the_restored_clock_decides_against_a_single_other_one() {
+    cluster.skew("b", Duration.ofMinutes(-2));
+    cluster.start("a");
+    cluster.start("b");
+    var unused = alarms.call("a", ReplicatedRef::whenReady);
+
+    assertNothingIsLostOrEarly();
+  }
+
+  @Test
+  void once_a_node_has_joined_the_wait_goes_on_for_the_third_clock() {
+    cluster.skew("a", Duration.ofMinutes(-2));
+    cluster.start("a");
+    cluster.start("b");
+    cluster.await("a leader", AlarmProcesses.LIMIT, this::leads);
+    cluster.elapse(Duration.ofSeconds(3));
+    cluster.start("c");
+
+    assertNothingIsLostOrEarly();
+  }
+
+  @Test
   void a_restart_during_the_wait_for_other_clocks_does_not_end_it() {
-    cluster.machine("a").setTimeOfDayError(Duration.ofDays(365));
+    cluster.skew("a", Duration.ofDays(365));
     cluster.start("a");
     cluster.await("a leader", AlarmProcesses.LIMIT, this::leads);
     cluster.elapse(Duration.ofMillis(200));
@@ -80,8 +102,14 @@ final class TimeAfterRestoreTest {
   @Test
   void without_other_nodes_the_first_command_is_still_answered_in_time() {
     cluster.start("a");
-
     assertNothingIsLostOrEarly();
+
+    cluster.crash("a");
+    cluster.start("a");
+    var unused = alarms.call("a", ReplicatedRef::whenReady);
+    Duration ready = cluster.now();
+    alarms.ask("a", new Now());
+    assertThat(cluster.now().minus(ready)).as("a later start").isLessThan(Duration.ofMillis(500));
   }
 
   private void assertNothingIsLostOrEarly() {

@@ -30,7 +30,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class WatchedQueriesTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  @AutoClose private final AlarmProcesses alarms = new AlarmProcesses(2, true);
+  @AutoClose
+  private final AlarmProcesses alarms = new AlarmProcesses(2, AlarmProcesses::withClient);
+
   private final List<Integer> counts = new ArrayList<>();
 
   private CompletionStage<Done> watch(

@@ -12,6 +12,7 @@ import io.pekkoraft.message.Header;
 import io.pekkoraft.message.InternalRequest;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.LogClock;
+import io.pekkoraft.state.RaftLog;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The log time has stood still since the last timestamp of the previous leader. So this leader
  * admits no other timestamp before it has recorded the clocks. Later it records them again only if
  * they have moved against the log time. An instance lasts for one term.
+ *
+ * <p>A restored or recovered member is the only voter. Its clock sets the time, unless the nodes
+ * that join it in its first seconds outvote it. They tell their clocks as learners, long before
+ * they have its state.
  */
 public final class TimeOfDayRecorder {
   private static final long TOLERANCE_NANOS = 100_000_000;
+
+  /** How long a restored member waits for a first node to join. Others may never come. */
+  private static final long ALONE_NANOS = 2_000_000_000;
+
+  /** How long it waits in all for two clocks that agree. This is half a request's timeout. */
+  private static final long JOINING_NANOS = 5_000_000_000L;
 
   /** A clock beyond the year 2112 counts as that year, so that no timer overflows. */
   private static final long LATEST_MICROS = 1L << 52;
@@ -48,6 +59,7 @@ public final class TimeOfDayRecorder {
   private final LogClock logTime;
   private final VersionUpgrade version;
   private final long beganNanos;
+  private final boolean followsRestore;
 
   /** What each follower's clock would have said at {@link #beganNanos}. */
   private final Map<NodeId, Range> clocks = new HashMap<>();
@@ -63,6 +75,23 @@ public final class TimeOfDayRecorder {
     this.logTime = logTime;
     this.version = version;
     this.beganNanos = node.monotonicNanos();
+    this.followsRestore = followsRestore(node.state().log());
+  }
+
+  /**
+   * Returns whether no time has been recorded since a restore or a recovery. The only other entry
+   * for the state that can come before it is the one that names the epoch.
+   */
+  private static boolean followsRestore(RaftLog log) {
+    int forState = 0;
+    for (long index = log.lastIndex(); index >= log.firstIndex() && forState <= 1; index--) {
+      LogEntry entry = log.entry(index);
+      if (entry.term() % GroupIdentity.TERMS == 0) {
+        return entry.term() > 0;
+      }
+      forState += entry.kind().mayHoldCommand() ? 1 : 0;
+    }
+    return false;
   }
 
   /**
@@ -104,22 +133,23 @@ public final class TimeOfDayRecorder {
         || (recorded == null ? awaitsMoreClocks(bounds) : !corrects(bounds, recorded))) {
       return null;
     }
-    pendingBounds = bounds;
-    pending = new InternalRequest(new SessionRequest.TimeOfDay(bounds.low, bounds.high));
+    pendingBounds = followsRestore && recorded == null ? offsetOf(own()).within(bounds) : bounds;
+    pending =
+        new InternalRequest(new SessionRequest.TimeOfDay(pendingBounds.low, pendingBounds.high));
     return pending;
   }
 
-  /**
-   * If the first clocks disagree, those of the other members may soon tell which is right. After a
-   * restore, those members first have to join. The wait is short, because they may never come.
-   */
+  /** If the first clocks disagree, those of the other members may soon tell which is right. */
   private boolean awaitsMoreClocks(Range bounds) {
-    long timeoutNanos = node.settings().electionTimeoutNanos();
+    long patienceNanos = 2 * node.settings().electionTimeoutNanos();
     long waitedNanos = node.monotonicNanos() - beganNanos;
-    boolean disagree = bounds.high - bounds.low > 2 * timeoutNanos;
-    return isRegrowing()
-        ? (disagree || clocks.size() == 1) && waitedNanos < 4 * timeoutNanos
-        : disagree && waitedNanos < 2 * timeoutNanos;
+    boolean disagree = bounds.high - bounds.low > patienceNanos;
+    if (!followsRestore) {
+      return disagree && waitedNanos < patienceNanos;
+    }
+    boolean isAlone = node.state().configuration().members().size() == 1;
+    return (disagree || clocks.size() == 1)
+        && waitedNanos < (isAlone ? ALONE_NANOS : JOINING_NANOS);
   }
 
   private static boolean corrects(Range bounds, Range offset) {
@@ -132,27 +162,22 @@ public final class TimeOfDayRecorder {
     Configuration members = counted();
     long low = members.reachedByMajority(voter -> clocks.getOrDefault(voter, Range.ANY).low);
     long high = -members.reachedByMajority(voter -> -clocks.getOrDefault(voter, Range.ANY).high);
-    return low == Range.ANY.low ? null : new Range(low, high).plus(-logTime.at(beganNanos));
+    return low == Range.ANY.low ? null : offsetOf(new Range(low, high));
+  }
+
+  private Range offsetOf(Range clock) {
+    return clock.plus(-logTime.at(beganNanos));
   }
 
   /** Returns the members whose clocks count, as voters. */
   private Configuration counted() {
     Configuration present = node.state().configuration();
-    return isRegrowing()
+    return followsRestore && !present.hasVoters(3) && !present.isJoint()
         ? new Configuration(
             present.members().stream()
                 .filter(member -> present.isVoter(member.id()) || clocks.containsKey(member.id()))
                 .toList())
         : present;
-  }
-
-  /**
-   * Returns whether the group was restored or recovered, and has too few voters to outvote a wrong
-   * clock. The nodes that join it tell their clocks as learners, long before they have its state.
-   */
-  private boolean isRegrowing() {
-    Configuration present = node.state().configuration();
-    return node.state().term() > GroupIdentity.TERMS && !present.hasVoters(3) && !present.isJoint();
   }
 
   /**
