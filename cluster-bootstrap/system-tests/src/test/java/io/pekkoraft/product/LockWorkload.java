@@ -42,10 +42,16 @@ final class LockWorkload implements Workload {
         1,
         (structures, timeout) -> {
           RaftLock lock = structures.lock("lock");
-          return run.chance(0.1)
-              ? lock.withTimeout(timeout).tryAcquire().thenApply(LockWorkload::rejectedIfBusy)
-              : lock.acquire(timeout);
+          return run.chance(0.1) ? tryAcquire(lock.withTimeout(timeout)) : lock.acquire(timeout);
         });
+  }
+
+  /** Passes a cancellation on to the request, which a derived stage does not do by itself. */
+  private static CompletionStage<TypedOutcome<RaftHolding>> tryAcquire(RaftLock lock) {
+    var tried = lock.tryAcquire().toCompletableFuture();
+    var result = tried.thenApply(LockWorkload::rejectedIfBusy);
+    var unused = result.whenComplete((outcome, cancelled) -> tried.cancel(false));
+    return result;
   }
 
   private static TypedOutcome<RaftHolding> rejectedIfBusy(
