@@ -139,15 +139,6 @@ final class CartsPods implements AutoCloseable {
     pods.forEach(pod -> awaitProbe(pod, "/ready"));
   }
 
-  /**
-   * Starts pods with a low priority, in place of the manifest's request for a core each. On two
-   * cores, three starting JVMs would otherwise delay the running pods' heartbeats by seconds.
-   */
-  void scaleUp(List<Integer> pods) {
-    pods.forEach(pod -> start(pod, "nice -n 10 java " + command().group(2)));
-    pods.forEach(pod -> awaitProbe(pod, "/ready"));
-  }
-
   RunningProgram process(int pod) {
     return running.get(pod);
   }

@@ -79,7 +79,7 @@ class CartsScalingIT {
     writers.forEach(writer -> writer.thread.start());
     awaitWritesToAllCarts();
 
-    pods.scaleUp(FURTHER);
+    pods.startReady(FURTHER);
     FURTHER.forEach(pod -> pods.process(pod).awaitOutput("Cart: Acquiring lease"));
     serveBy(List.of(0, 1, 2, 3, 4, 5));
     pods.assertThreeVoters();
