@@ -298,6 +298,20 @@ public final class LocalMember extends MemberRequests {
     lifecycle.endRunAndFail(reason);
   }
 
+  /**
+   * Names the members whose groups this process forms only because of this member's group. If that
+   * turns out to be a {@link SecondGroup}, they are given up with it. They cannot find out by
+   * themselves, because their older groups may have no member here.
+   */
+  public void setDependents(Supplier<Stream<LocalMember>> dependents) {
+    handler.beforeGivingUp(reason ->
+        dependents
+            .get()
+            .forEach(other -> {
+              var unused = other.status().thenAccept(own -> other.handler.giveUpToo(own, reason));
+            }));
+  }
+
   @Override
   public Runnable subscribe(Consumer<? super GroupEvent> listener) {
     return listeners.add(listener);
