@@ -79,7 +79,8 @@ class CartsScalingIT {
     writers.forEach(writer -> writer.thread.start());
     awaitWritesToAllCarts();
 
-    pods.startReady(FURTHER);
+    // Real pods have cores of their own. Here, three starting JVMs would starve those that serve.
+    FURTHER.forEach(pod -> pods.startReady(List.of(pod)));
     FURTHER.forEach(pod -> pods.process(pod).awaitOutput("Cart: Acquiring lease"));
     serveBy(List.of(0, 1, 2, 3, 4, 5));
     pods.assertThreeVoters();
