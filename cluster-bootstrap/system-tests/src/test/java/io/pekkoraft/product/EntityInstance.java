@@ -184,7 +184,12 @@ final class EntityInstance {
     boolean hasTimedOut = run.now() - stepBegan > timeout.toNanos() * 8 / 10;
     run.story.reached(hasTimedOut ? Situation.ENTITY_TIMED_OUT : Situation.ENTITY_REFUSED);
     // A client learns of a replaced journal only through a request, so its first entities may fail.
-    boolean mayBeOutdated = history.era() > 0 && process.node.kind == Node.Kind.CLIENT;
+    // With placement, a restarted member can likewise find the second group of a partition first.
+    boolean hasSecondGroup =
+        run.deployment.nodes.stream().anyMatch(node -> node.hasSecondPartitions);
+    boolean mayBeOutdated =
+        (history.era() > 0 && process.node.kind == Node.Kind.CLIENT)
+            || (recovery == null && hasSecondGroup);
     run.require(
         hasTimedOut || kind.isContested || mayBeOutdated || (recovery != null && full.hasRefused()),
         Invariant.ENTITY_SURVIVES,

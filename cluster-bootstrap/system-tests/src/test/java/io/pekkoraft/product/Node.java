@@ -43,6 +43,12 @@ final class Node {
    */
   boolean isAway;
 
+  /**
+   * Whether the node may have formed its own, second copies of journal partitions since the last
+   * {@link Service} check. This is tracked only in runs with placement.
+   */
+  boolean hasSecondPartitions;
+
   @Nullable AppProcess newestProcess;
 
   Node(String id, Kind kind, Machine machine, Era era) {

@@ -1,6 +1,8 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.PekkoRaft;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,9 @@ final class Service {
       if (missing.isEmpty() && wrong.isEmpty()) {
         break;
       }
+      if (run.now() - checkBegan > LIMIT_NANOS / 2) {
+        run.deployment.select(node -> node.hasSecondPartitions).forEach(this::rejoinIfAsked);
+      }
       if (run.now() - checkBegan
           > LIMIT_NANOS + (missing.equals(PlacementWorkload.UNSETTLED) ? MOVES_NANOS : 0)) {
         run.fail(
@@ -41,6 +46,7 @@ final class Service {
       }
     }
     run.deployment.present().forEach(node -> node.store.markAccepted());
+    run.deployment.present().forEach(node -> node.hasSecondPartitions = false);
     checkBegan = -1;
     isDisturbed = false;
     run.story.tell("all is served; " + run.deployment.leader(Group.LEDGER) + " leads the ledger");
@@ -88,6 +94,23 @@ final class Service {
         run.deployment.restart(node);
         return;
       }
+    }
+  }
+
+  /**
+   * Wipes a node and lets it rejoin, if its health report asks for that. This happens when the node
+   * has formed a second copy of a partition by accident: it cannot discard that copy by itself
+   * unless it is a member of the real partition.
+   */
+  private void rejoinIfAsked(Node node) {
+    AppProcess process = node.process();
+    RaftHealth health = process.ask(() -> PekkoRaft.get(process.system).health());
+    if (!health.ready() && health.reason().contains("let it join with an empty one")) {
+      node.hasSecondPartitions = false;
+      run.story.tell("the operator empties " + node + ": " + health.reason());
+      run.deployment.rejoin(
+          node, run.any(run.deployment.full().stream().filter(other -> other != node).toList()));
+      checkBegan = run.now();
     }
   }
 

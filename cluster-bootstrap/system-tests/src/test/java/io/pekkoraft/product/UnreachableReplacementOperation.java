@@ -49,6 +49,11 @@ final class UnreachableReplacementOperation implements Operation {
       run.story.reached(Situation.SECOND_GROUP_FORMED);
       node.store.isForeign = run.mix.has(Mix.Feature.DURABLE_STATE);
     }
+    // Such a founder can still form partitions in the first moment after the cut has healed.
+    boolean formsAlone = node.listed.size() == 1 && !run.mix.has(Mix.Feature.EXPLICIT_FORMING);
+    node.hasSecondPartitions =
+        run.mix.hasPlacement()
+            && (formsAlone || run.mix.partitions().stream().anyMatch(node.process()::hosts));
     healMembers.run();
     for (int waited = 0; !groupsOf(run, node).equals(established); waited += 200) {
       if (waited > LIMIT_MILLIS) {

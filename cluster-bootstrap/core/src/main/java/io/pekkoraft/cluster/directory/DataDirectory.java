@@ -297,7 +297,7 @@ public final class DataDirectory implements AutoCloseable {
    * Whether the group's current member replaces an earlier member that lost its data. False if it
    * is the first member, or if the earlier member was deleted.
    */
-  private boolean isLater(String name) {
+  public synchronized boolean isLater(String name) {
     Long own = incarnations.get(name);
     DeletionFile deletion = deletions.get(name);
     return own != null && (deletion == null || deletion.successor() != own);

@@ -21,7 +21,6 @@ import io.pekkoraft.persistence.file.TransientIoException;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +57,7 @@ final class FormationHandler implements FormationListener {
 
   private volatile boolean isReplaced;
   private volatile boolean isNewcomer;
-  private volatile Consumer<String> beforeGivingUp = reason -> {};
+  private volatile Runnable onSecondGroup = () -> {};
 
   FormationHandler(
       ProcessContext here,
@@ -384,33 +383,25 @@ final class FormationHandler implements FormationListener {
       lifecycle.log(Level.WARN, waits.reason());
       Runnable giveWay =
           () -> {
-            String reason = SecondGroup.whyItEnds(own, teller, other);
-            beforeGivingUp.accept(reason);
-            giveUp(MemberLifecycle.is(waits), reason);
+            membership.knowsOfOtherVoters();
+            rejoin.begin(
+                MemberLifecycle.is(waits),
+                SecondGroup.whyItEnds(own, teller, other),
+                Rejoin.REMOVE_AND_JOIN);
           };
-      lifecycle.endRun(
-          isSameRun, waits, Runnable::run, () -> secondGroup.whenSafe(own, other, giveWay));
+      Runnable ended =
+          () -> {
+            onSecondGroup.run();
+            secondGroup.whenSafe(own, other, giveWay);
+          };
+      lifecycle.endRun(isSameRun, waits, Runnable::run, ended);
     } else {
       secondGroup.heard(teller, other);
     }
   }
 
-  void beforeGivingUp(Consumer<String> action) {
-    beforeGivingUp = action;
-  }
-
-  /** Gives up this group with the second group for which it was formed, if it is a mistake too. */
-  void giveUpToo(RaftStatus own, String reason) {
-    boolean isEmpty = !membership.directory().wasStarted();
-    if (membership.isAlone() && (isEmpty || (hasReadLog(own) && SecondGroup.isOwn(own, false)))) {
-      giveUp(Rejoin::takesPart, reason);
-    }
-  }
-
-  /** Sets the data of a second group aside, and looks for the older group as a new member. */
-  private void giveUp(Predicate<MemberState> from, String reason) {
-    membership.knowsOfOtherVoters();
-    rejoin.begin(from, reason, Rejoin.REMOVE_AND_JOIN);
+  void onSecondGroup(Runnable action) {
+    onSecondGroup = action;
   }
 
   /** Returns a warning for the status, or an empty string if no second group is known. */

@@ -298,18 +298,14 @@ public final class LocalMember extends MemberRequests {
     lifecycle.endRunAndFail(reason);
   }
 
-  /**
-   * Names the members whose groups this process forms only because of this member's group. If that
-   * turns out to be a {@link SecondGroup}, they are given up with it. They cannot find out by
-   * themselves, because their older groups may have no member here.
-   */
-  public void setDependents(Supplier<Stream<LocalMember>> dependents) {
-    handler.beforeGivingUp(reason ->
-        dependents
-            .get()
-            .forEach(other -> {
-              var unused = other.status().thenAccept(own -> other.handler.giveUpToo(own, reason));
-            }));
+  /** Runs the action when this member has stopped serving a group that it formed by mistake. */
+  public void onSecondGroup(Runnable action) {
+    handler.onSecondGroup(action);
+  }
+
+  /** Whether this member is the only voter, as far as is known. */
+  public boolean isAlone() {
+    return membership.isAlone();
   }
 
   @Override

@@ -65,6 +65,9 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
    */
   private static final Duration LONGEST_PURGE_PAUSE = Duration.ofHours(1);
 
+  /** An epoch that no group has. Requests wait while the route expects it. */
+  private static final long NO_GROUP = -1;
+
   /** The copy of the partition in this process. A witness never opens its store. */
   private record Hosted(LocalMember member, MemberStore store) {}
 
@@ -284,11 +287,24 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         present.use(null);
       }
       if (data != null) {
-        present.use(startMember(data));
+        LocalMember member = startMember(data);
+        if (member != null && mayBeSecondGroup(member, data)) {
+          present.expect(NO_GROUP);
+        }
+        present.use(member);
       }
       route = present;
     }
     return present;
+  }
+
+  /**
+   * Whether the member may have been formed for a placement table that this node has given up
+   * since. Only the present table can tell.
+   */
+  private boolean mayBeSecondGroup(LocalMember member, DataDirectory data) {
+    String table = PartitionNames.placementGroupOf(settings.partitioning().journal());
+    return isPlaced() && member.isAlone() && data.isLater(table);
   }
 
   /** Returns the member that serves this process's requests, or null if there is none. */
@@ -395,6 +411,11 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   @Override
   public void expectEpoch(long epoch) {
     group().expect(epoch);
+  }
+
+  @Override
+  public void forgetEpoch() {
+    group().expect(NO_GROUP);
   }
 
   @Override

@@ -30,7 +30,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -169,8 +168,6 @@ final class PlacementGroup implements SystemGroup {
     }
     NodeObservers.startsEarly(here.system(), name());
     LocalMember member = groups.start(RaftGroupSetup.of(name(), machine), earlierBackup);
-    member.setDependents(
-        () -> partitions.stream().map(JournalPartition::hosted).filter(Objects::nonNull));
     var node = new PlacementTable.StorageNode(settings.zone(), settings.replicas(), false);
     PlacementAgent started = new PlacementAgent(here, member, node, founder, partitions);
     started.start();

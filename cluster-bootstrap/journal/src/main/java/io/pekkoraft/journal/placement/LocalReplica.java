@@ -40,6 +40,9 @@ public interface LocalReplica {
    */
   void expectEpoch(long epoch);
 
+  /** Lets this process's requests wait for the next call of {@link #expectEpoch}. */
+  void forgetEpoch();
+
   /** Deletes the member's log and store. The member must have stopped. */
   CompletionStage<Done> delete();
 }

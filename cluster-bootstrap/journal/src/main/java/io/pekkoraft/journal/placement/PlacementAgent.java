@@ -45,10 +45,15 @@ public final class PlacementAgent {
   private final FounderMark founder;
   private final ClientScheduler scheduler;
   private final TableClient client;
+  private final List<? extends LocalReplica> replicas;
   private final List<ReplicaKeeper> keepers;
   private final Set<String> partitions;
   private final long startNanos;
   private volatile boolean hasReadTable;
+
+  /** Whether the table has turned out to be a second one since the present round began. */
+  private volatile boolean isTableInDoubt;
+
   private volatile String configurationError = "";
   private final AtomicLong movesGivenUp = new AtomicLong();
   private volatile long stalledNanos;
@@ -69,6 +74,7 @@ public final class PlacementAgent {
     this.self = member.identity().node();
     this.settings = settings;
     this.founder = founder;
+    this.replicas = replicas;
     this.scheduler = ClientScheduler.of(here.system());
     this.startNanos = scheduler.monotonicNanos();
     this.client = new TableClient(member, scheduler);
@@ -85,7 +91,17 @@ public final class PlacementAgent {
    * Runs rounds until the actor system terminates, or the journal is recovered without this node.
    */
   public void start() {
+    member.onSecondGroup(this::forgetTable);
     scheduler.schedule(BUSY_PAUSE, this::round);
+  }
+
+  /**
+   * Stops using the partitions that a second table has named. They may be second groups too, and no
+   * member of a partition that has moved away would tell them so.
+   */
+  private void forgetTable() {
+    isTableInDoubt = true;
+    replicas.forEach(LocalReplica::forgetEpoch);
   }
 
   private void round() {
@@ -96,6 +112,7 @@ public final class PlacementAgent {
       keepers.forEach(ReplicaKeeper::stopPermanently);
       return;
     }
+    isTableInDoubt = false;
     var unused =
         client
             .read(TIMEOUT)
@@ -133,6 +150,9 @@ public final class PlacementAgent {
       known =
           known.thenCombine(
               keeper.status(), (next, own) -> own.map(it -> keeper.report(next, it)).orElse(next));
+    }
+    if (isTableInDoubt) {
+      forgetTable(); // the keepers have just used it again
     }
     hasReadTable = true;
     return known

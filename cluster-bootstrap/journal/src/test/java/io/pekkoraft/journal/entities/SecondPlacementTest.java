@@ -8,48 +8,27 @@ import io.pekkoraft.cluster.directory.PartitionNames;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A sole founder that may form groups by itself loses its disk while it is cut off. It forms a
- * second placement table and second partitions.
+ * second placement table and second partitions. The real partitions have moved away from it.
  */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SecondPlacementTest {
   private static final String TABLE = PartitionNames.placementGroupOf("journal");
 
-  @ParameterizedTest(name = "{0} is retired; the founder restarts: {1}")
-  @CsvSource({"a, false", "a, true", "d, false"})
-  void a_founder_gives_up_its_second_partitions_with_its_second_table(
-      String retired, boolean restarts) {
-    try (PlacedJournal journal = new PlacedJournal(2, "", "", SecondPlacementTest::growFromA)) {
-      ApplicationCluster cluster = journal.cluster;
-      journal.append("a", "1");
-      journal.add("bcd");
-      journal.retire(retired);
-      journal.settle();
-      long table = journal.member("b", TABLE).epoch();
+  @AutoClose
+  private final PlacedJournal journal =
+      new PlacedJournal(2, "", "", SecondPlacementTest::growFromA);
 
-      journal.wipe("a");
-      cluster.isolate("a");
-      cluster.start("a");
-      cluster.elapse(Duration.ofSeconds(3));
-      assertThat(journal.onDisk("a")).hasSize(2);
-      if (restarts) {
-        journal.restart("a");
-      }
-      cluster.heal();
-      cluster.await("a's return", LIMIT, () -> journal.member("a", TABLE).epoch() == table);
-
-      assertThat(journal.append("a", "2")).containsExactly("12", "12");
-      journal.settle();
-      assertThat(journal.append("b", "3")).containsExactly("123", "123");
-    }
-  }
+  private final ApplicationCluster cluster = journal.cluster;
 
   private static void growFromA(ApplicationCluster cluster) {
     for (String id : each("abc")) {
@@ -59,5 +38,54 @@ class SecondPlacementTest {
       cluster.configure(id, PlacedJournal.settings(id, joins ? "abc" : "a", joins));
     }
     cluster.start("a");
+  }
+
+  @BeforeEach
+  void formSecondGroups() {
+    journal.append("a", "1");
+    journal.add("bcd");
+    journal.retire("a");
+    journal.settle();
+    journal.wipe("a");
+    cluster.isolate("a");
+    cluster.start("a");
+    assertThat(journal.append("a", "second")).containsOnly("second");
+    cluster.heal();
+  }
+
+  @Test
+  void after_its_return_the_founder_uses_the_real_partitions_and_keeps_the_second_ones() {
+    awaitReturn();
+
+    assertThat(journal.append("a", "2")).containsExactly("12", "12");
+    journal.await(_ -> journal.health("a").reason().contains("The copy is kept and not used"));
+    assertThat(journal.onDisk("a")).hasSize(2);
+  }
+
+  @Test
+  void a_restart_does_not_bring_the_second_partitions_back() {
+    awaitReturn();
+    journal.restart("a");
+
+    assertThat(journal.append("a", "2")).containsExactly("12", "12");
+  }
+
+  @Test
+  void requests_wait_as_soon_as_one_member_of_the_real_table_has_reached_the_founder() {
+    each("cd").forEach(other -> cluster.cut("a", other));
+    journal.await(_ -> journal.health("a").reason().contains("has stopped serving"));
+
+    CompletableFuture<String> text =
+        journal.entities.diary("a", SteadyDiaries.idIn(0, 2, "shared")).append("2");
+    cluster.elapse(Duration.ofSeconds(3));
+    assertThat(text).isNotDone();
+
+    cluster.heal();
+    assertThat(journal.entities.await(text)).isEqualTo("12");
+  }
+
+  private void awaitReturn() {
+    long real = journal.member("b", TABLE).epoch();
+    cluster.await("a's return", LIMIT, () -> journal.member("a", TABLE).epoch() == real);
   }
 }
