@@ -52,6 +52,9 @@ final class DowningWorkload implements Workload {
   private @Nullable Instance leaver;
   private long leftNanos;
 
+  /** A closed port counts as the end of a node that has left, also if a firewall only feigns it. */
+  private boolean hasLeaversPortClosed;
+
   private record Instance(AppProcess process, StandInClusterNode node, ActorRef<Long> entity) {
     boolean is(State state) {
       return DowningStatus.of(process.system).state() == state;
@@ -111,6 +114,7 @@ final class DowningWorkload implements Workload {
       leftNanos = run.now();
       own.node.leaveBusy();
     }
+    hasLeaversPortClosed |= own.equals(leaver) && run.behindResets.contains(own.process.node);
     if ((own.is(State.ENDED) || isInSecondCluster(own)) && !isBusy(own.node.self())) {
       instances.remove(own.node.self());
       own.process.system.classicSystem().stop(Adapter.toClassic(own.entity));
@@ -171,7 +175,7 @@ final class DowningWorkload implements Workload {
       boolean isForRemoval =
           Set.of(Expulsion.Cause.LEFT, Expulsion.Cause.DOWNED).contains(expulsion.cause());
       run.require(
-          !isForRemoval || !isBusy(expulsion.node()),
+          !isForRemoval || !isBusy(expulsion.node()) || hasLeaversPortClosed,
           Invariant.BUSY_NODE_IS_AWAITED,
           () -> expulsion.node() + " still works");
       if (expulsion.cause() == Expulsion.Cause.DOWNED) {
