@@ -32,6 +32,7 @@ final class FormCluster {
 
   /**
    * With these settings all traffic uses Artery, so that a test can cut the links between nodes.
+   * Twelve nodes share the JVM. With faster gossip, they fall behind for good on half a core.
    */
   private static final String SETTINGS =
       """
@@ -45,8 +46,8 @@ final class FormCluster {
         cluster {
           jmx.enabled = off
           periodic-tasks-initial-delay = 100 ms
-          gossip-interval = 200 ms
-          leader-actions-interval = 100 ms
+          gossip-interval = 600 ms
+          leader-actions-interval = 250 ms
           retry-unsuccessful-join-after = 500 ms
           singleton { hand-over-retry-interval = 250 ms, min-number-of-hand-over-retries = 60 }
           singleton-proxy.singleton-identification-interval = 200 ms
