@@ -11,6 +11,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.replicated.EffectHandler;
 import io.pekkoraft.structures.RaftMap;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -46,7 +48,8 @@ final class PublicCalls {
   static final String TEXT = "b";
 
   /** The application implements these types, so their stages are its own. */
-  private static final Set<Class<?>> CALLBACKS = Set.of(StateMachine.class, RaftMap.Watcher.class);
+  private static final Set<Class<?>> CALLBACKS =
+      Set.of(StateMachine.class, RaftMap.Watcher.class, EffectHandler.class);
 
   static final List<Method> ALL =
       new ClassFileImporter()
@@ -137,6 +140,7 @@ final class PublicCalls {
             system,
             function,
             (Consumer<Object>) value -> {},
+            (Predicate<Object>) value -> false,
             (Runnable) () -> {})
         .stream()
         .filter(type::isInstance)
