@@ -28,6 +28,7 @@ abstract class QueuedRequest<R> implements ClientRequest {
   private static final byte[] NOTHING = {};
 
   final CompletableFuture<R> answer = new CompletableFuture<>();
+  final RequestQueue queue;
   final Duration timeout;
 
   /**
@@ -36,7 +37,6 @@ abstract class QueuedRequest<R> implements ClientRequest {
    */
   long slot = RequestSlots.NONE;
 
-  private final RequestQueue queue;
   private final long deadline;
   private final LongPredicate inEpoch;
   private final RequestTrace trace;
@@ -117,6 +117,11 @@ abstract class QueuedRequest<R> implements ClientRequest {
     @Override
     public boolean isBarrier() {
       return isBarrier;
+    }
+
+    @Override
+    public boolean hold(Runnable hurry) {
+      return queue.hold(this, hurry);
     }
 
     @Override

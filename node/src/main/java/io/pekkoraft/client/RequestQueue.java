@@ -53,6 +53,7 @@ public final class RequestQueue implements RequestChannel {
 
   private final RequestSlots slots;
   private final RequestStatistics statistics = new RequestStatistics();
+  private final HeldReads held = new HeldReads();
   private final Queue<ClientRequest> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean signalled = new AtomicBoolean();
   private final AtomicInteger paused = new AtomicInteger();
@@ -346,6 +347,15 @@ public final class RequestQueue implements RequestChannel {
     return drawn;
   }
 
+  /** See {@link io.pekkoraft.message.ReadRequest#hold}. */
+  boolean hold(QueuedRequest<?> read, Runnable hurry) {
+    if (refusal() != null || !held.add(read, now(), limit(), hurry)) {
+      return false;
+    }
+    onDeadline.run();
+    return true;
+  }
+
   /** Called once by each request, before its caller is answered. */
   void ended(QueuedRequest<?> request, Outcome outcome) {
     if (request.slot != RequestSlots.NONE) {
@@ -372,7 +382,7 @@ public final class RequestQueue implements RequestChannel {
     if (draining != null && !drained.isDone()) {
       return 0;
     }
-    long earliest = slots.earliestDeadline();
+    long earliest = Math.min(slots.earliestDeadline(), held.earliestEnd());
     if (earliest == Long.MAX_VALUE) {
       return Long.MAX_VALUE;
     }
@@ -385,6 +395,7 @@ public final class RequestQueue implements RequestChannel {
    * time out even while the actor is blocked.
    */
   public void expire() {
+    held.hurry(draining == null ? now() : Long.MAX_VALUE);
     if (draining != null && isEmpty()) {
       drained.complete(Done.done());
     }

@@ -204,7 +204,7 @@ final class ReplicationSerializers {
     }
   }
 
-  /** Layout: the components of {@link AppendReply} in their order. */
+  /** Layout: the components of {@link AppendReply} in their order. The last is omitted if false. */
   static final class OfAppendReply extends MessageSerializer<AppendReply> {
     @Override
     void write(Output output, AppendReply reply) {
@@ -215,6 +215,9 @@ final class ReplicationSerializers {
       Fields.writeCounter(output, "index", reply.index());
       Fields.writeCounter(output, "conflict term", reply.conflictTerm());
       Fields.writeCounter(output, "stickiness", reply.holdOffNanos());
+      if (reply.isAwaited()) {
+        Fields.writeCounter(output, "awaited", 1);
+      }
     }
 
     @Override
@@ -226,8 +229,9 @@ final class ReplicationSerializers {
       long index = Fields.readCounter(input, "index");
       long conflictTerm = Fields.readCounter(input, "conflict term");
       long stickinessNanos = Fields.readCounter(input, "stickiness");
+      boolean isAwaited = Fields.readAddedCounter(input, "awaited") != 0;
       return new AppendReply(
-          term, sentNanos, success, previousIndex, index, conflictTerm, stickinessNanos);
+          term, sentNanos, success, previousIndex, index, conflictTerm, stickinessNanos, isAwaited);
     }
   }
 

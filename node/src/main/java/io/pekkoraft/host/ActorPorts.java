@@ -245,6 +245,11 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
+  public boolean hasWaiters() {
+    return stateMachine.hasWaiters();
+  }
+
+  @Override
   public ResultHistory results() {
     return stateMachine.results();
   }

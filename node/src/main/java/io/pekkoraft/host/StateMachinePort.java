@@ -126,6 +126,10 @@ final class StateMachinePort {
     return applier.keyRoom();
   }
 
+  boolean hasWaiters() {
+    return applier.hasWaiters();
+  }
+
   String effectTrouble() {
     return applier.effects().trouble();
   }

@@ -147,6 +147,11 @@ public final class Applier {
     return keyRoom;
   }
 
+  /** See {@link RunningQuery#reportWaiters}. Thread-safe. */
+  public boolean hasWaiters() {
+    return answers.hasWaiters();
+  }
+
   /** Returns the rule for unreadable commands, as of the last report to the member. Thread-safe. */
   public UnreadableCommands unreadableCommands() {
     UnreadableCommands known = unreadable;

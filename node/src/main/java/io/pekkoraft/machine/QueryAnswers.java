@@ -8,6 +8,7 @@ import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.file.TransientIoException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ final class QueryAnswers {
   private final @Nullable DurableState store;
 
   private final AtomicReference<@Nullable Throwable> storeError = new AtomicReference<>();
+  private volatile BooleanSupplier waiters = () -> false;
 
   QueryAnswers(MachineAdapter machine, @Nullable DurableState store) {
     this.machine = machine;
@@ -44,7 +46,7 @@ final class QueryAnswers {
         read.complete(new ReadOutcome.Refused(new Outcome.MemberFailed(failure)));
       } else if (!read.isDone()) { // a completed request may have released its query
         try {
-          read.complete(outcome(index, () -> machine.query(query)));
+          answer(read, query, index);
         } catch (ChangedByReaderException e) {
           changed = e;
           read.complete(
@@ -53,6 +55,27 @@ final class QueryAnswers {
       }
     }
     return changed;
+  }
+
+  private void answer(ReadRequest read, byte[] query, long index) {
+    RunningQuery running = new RunningQuery(this, read, index);
+    ReadOutcome outcome =
+        outcome(
+            index,
+            () ->
+                ScopedValue.where(RunningQuery.CURRENT, running).call(() -> machine.query(query)));
+    if (!running.isHeld() || outcome instanceof ReadOutcome.Refused) {
+      read.complete(outcome);
+    }
+  }
+
+  void waiters(BooleanSupplier exist) {
+    waiters = exist;
+  }
+
+  /** Thread-safe. */
+  boolean hasWaiters() {
+    return waiters.getAsBoolean();
   }
 
   /** Thread-safe. */

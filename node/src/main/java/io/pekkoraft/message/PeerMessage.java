@@ -263,6 +263,8 @@ public sealed interface PeerMessage extends Carried
    *     probe per term; 0 if there is none
    * @param holdOffNanos how long after this contact the follower refuses other candidates, or 0 if
    *     it makes no such promise
+   * @param isAwaited whether a reader at the follower waits for entries, so that the leader is to
+   *     announce their commit at once
    */
   record AppendReply(
       long term,
@@ -271,8 +273,21 @@ public sealed interface PeerMessage extends Carried
       long previousIndex,
       long index,
       long conflictTerm,
-      long holdOffNanos)
+      long holdOffNanos,
+      boolean isAwaited)
       implements PeerMessage {
+
+    /** Creates the reply of a follower at which nobody waits. */
+    public AppendReply(
+        long term,
+        long sentNanos,
+        boolean success,
+        long previousIndex,
+        long index,
+        long conflictTerm,
+        long holdOffNanos) {
+      this(term, sentNanos, success, previousIndex, index, conflictTerm, holdOffNanos, false);
+    }
 
     /** Creates the reply of a follower that promises no leader stickiness. */
     public AppendReply(
@@ -283,6 +298,12 @@ public sealed interface PeerMessage extends Carried
         long index,
         long conflictTerm) {
       this(term, sentNanos, success, previousIndex, index, conflictTerm, 0);
+    }
+
+    /** Returns this reply for a follower at which a reader waits. */
+    public AppendReply awaited() {
+      return new AppendReply(
+          term, sentNanos, success, previousIndex, index, conflictTerm, holdOffNanos, true);
     }
 
     @Override

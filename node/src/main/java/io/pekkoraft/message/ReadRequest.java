@@ -20,6 +20,16 @@ public interface ReadRequest extends ClientRequest {
   /** Returns whether the read has no query, and only waits until the state is recent enough. */
   boolean isBarrier();
 
+  /**
+   * Lets the state machine keep this read unanswered for a while.
+   *
+   * @param hurry runs on any thread when the read may wait no longer, and again when it has ended
+   * @return false if the read has to be answered now
+   */
+  default boolean hold(Runnable hurry) {
+    return false;
+  }
+
   /** Completes the request, unless it is already complete. Thread-safe and non-blocking. */
   void complete(ReadOutcome outcome);
 }

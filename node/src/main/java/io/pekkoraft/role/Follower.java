@@ -391,6 +391,10 @@ public final class Follower extends Role {
   @Override
   void onRequests(List<ClientRequest> requests) {
     super.onRequests(node.isWitness() ? Forwarding.refuseAsWitness(requests, leader()) : requests);
+    NodeId leader = leader();
+    if (leader != null) {
+      replies.reportNewReaders(leader);
+    }
   }
 
   @Override

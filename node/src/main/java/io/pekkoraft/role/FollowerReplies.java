@@ -10,12 +10,14 @@ import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.apply.ResultCheck;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.leadership.LeaderStickiness;
+import io.pekkoraft.role.read.Reads;
 import io.pekkoraft.role.snapshot.LogCompaction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the replies of a {@link Follower} to its leader. The replies report how far the follower's
- * log matches the leader's, how long the follower will refuse to vote for others, and how many
- * entries it has applied.
+ * log matches the leader's, how long the follower will refuse to vote for others, how many entries
+ * it has applied, and whether readers wait for more.
  */
 final class FollowerReplies {
   private final NodeContext node;
@@ -23,6 +25,10 @@ final class FollowerReplies {
   private final Applying applying;
   private final ResultCheck results;
   private final LogCompaction compaction;
+  private final Reads reads;
+
+  /** The latest reply that accepted entries, or null if there was none. */
+  private @Nullable AppendReply accepted;
 
   FollowerReplies(Subsystems subsystems) {
     this.node = subsystems.node;
@@ -30,6 +36,7 @@ final class FollowerReplies {
     this.applying = subsystems.applying;
     this.results = subsystems.results;
     this.compaction = subsystems.compaction;
+    this.reads = subsystems.reads;
   }
 
   /**
@@ -40,8 +47,7 @@ final class FollowerReplies {
    * @param conflictTerm for a refusal, the term of this follower's entry at that index
    */
   void answer(NodeId leader, AppendEntries append, boolean success, long index, long conflictTerm) {
-    node.send(
-        leader,
+    AppendReply plain =
         new AppendReply(
             node.state().term(),
             append.sentNanos(),
@@ -49,7 +55,32 @@ final class FollowerReplies {
             append.slice().previous().index(),
             index,
             conflictTerm,
-            success ? stickiness.promisedOnceDurableNanos() : stickiness.promisedNanos()));
+            success ? stickiness.promisedOnceDurableNanos() : stickiness.promisedNanos());
+    AppendReply reply = isAwaited(plain) ? plain.awaited() : plain;
+    if (success) {
+      accepted = reply;
+    }
+    node.send(leader, reply);
+  }
+
+  /**
+   * Repeats the latest reply if a reader has begun to wait for its entries since. That is as safe
+   * as a message that the network duplicates.
+   */
+  void reportNewReaders(NodeId leader) {
+    AppendReply reply = accepted;
+    if (reply != null
+        && reply.term() == node.state().term()
+        && !reply.isAwaited()
+        && isAwaited(reply)) {
+      accepted = reply.awaited();
+      node.send(leader, accepted);
+    }
+  }
+
+  private boolean isAwaited(AppendReply reply) {
+    long commitIndex = node.state().commitIndex();
+    return reply.success() && reply.index() > commitIndex && reads.awaitEntriesAfter(commitIndex);
   }
 
   /**

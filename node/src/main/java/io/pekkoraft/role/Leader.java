@@ -267,6 +267,7 @@ public final class Leader extends Role {
     if (now > before) {
       notices.commitAdvanced();
     }
+    notices.tellReaders();
     parts.timed.proceed();
     parts.transfer.proceed();
     parts.membership.proceed();

@@ -97,7 +97,8 @@ final class RandomMessages {
             counter(),
             counter(),
             counter(),
-            counter()));
+            counter(),
+            random.nextBoolean()));
     makers.add(() ->
         new PeerMessage.InstallSnapshot(
             counter(), snapshot(), counter(), bytes(300), random.nextLong(), counter()));

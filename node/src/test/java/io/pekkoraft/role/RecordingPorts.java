@@ -99,6 +99,7 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
 
   public long now;
   public KeyRoom keyRoom = KeyRoom.UNUSED;
+  public boolean hasWaiters;
 
   public RecordingPorts(long now) {
     this.now = now;
@@ -243,6 +244,11 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public KeyRoom keyRoom() {
     return keyRoom;
+  }
+
+  @Override
+  public boolean hasWaiters() {
+    return hasWaiters;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.Completions;
+import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -17,22 +18,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wakes the watches and lock waiters of one {@link RaftStructures}, and runs their reads. If the
- * process runs a member, that member's state machine signals changes. Otherwise the feed polls the
- * leader. It does not poll a follower, because a follower may be cut off from the group.
+ * process runs a member, that member's state machine signals changes. Otherwise a {@link
+ * ChangePoll} does.
  */
 final class ChangeFeed {
-  /** The polling interval of a process without a member. */
-  private static final Duration POLL = Duration.ofMillis(200);
+  /** The time before a read is repeated that has failed or found nothing. */
+  static final Duration PAUSE = Duration.ofMillis(200);
 
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   private final RaftStructures structures;
   private final Changes changes;
   private final WatchReader.Origin origin;
-  private boolean isPolling;
-
-  /** The epoch to which {@link Changes#index} belonged at the last poll. */
-  private volatile long polledEpoch;
+  private final ChangePoll poll;
 
   /**
    * The read loops of the requests that wait for a lock or key, and of the ephemeral keys that this
@@ -40,7 +38,6 @@ final class ChangeFeed {
    */
   private final Set<ReadLoop> readLoops = ConcurrentHashMap.newKeySet();
 
-  private volatile boolean hasPollFailed;
   private volatile long lastKeepAliveIndex;
 
   ChangeFeed(
@@ -50,6 +47,7 @@ final class ChangeFeed {
       @Nullable Structures here) {
     this.structures = structures;
     this.changes = here == null ? new Changes() : here.changes();
+    this.poll = new ChangePoll(structures, changes, TimeAndChance.of(system));
     this.origin =
         new WatchReader.Origin(
             system, client, here != null, this::next, Completions.of(system).executor());
@@ -65,7 +63,8 @@ final class ChangeFeed {
   void follow(ReadLoop one, String prefix) {
     readLoops.add(one);
     one.begin(changes, prefix, () -> readLoops.remove(one));
-    keepPolling();
+    keepPolling(prefix);
+    one.wake(); // the state may have changed before the subscription
   }
 
   /** Wakes all watches, so that they notice that their {@link RaftStructures} is closed. */
@@ -73,9 +72,9 @@ final class ChangeFeed {
     changes.wakeAll();
   }
 
-  private CompletableFuture<Boolean> next(String prefix) {
-    CompletableFuture<Boolean> next = changes.next(prefix);
-    keepPolling();
+  private ChangeWait next(String prefix) {
+    ChangeWait next = changes.next(prefix);
+    keepPolling(prefix);
     return next;
   }
 
@@ -97,7 +96,7 @@ final class ChangeFeed {
             return CompletableFuture.completedFuture(result);
           }
           return structures
-              .pause(POLL)
+              .pause(PAUSE)
               .thenCompose(passed ->
                   passed ? CompletableFuture.completedFuture(result) : new CompletableFuture<>());
         });
@@ -112,7 +111,7 @@ final class ChangeFeed {
    */
   void endIfMemberStopped(SessionLease lease, long keepAliveIndex) {
     long applied = changes.applied();
-    boolean isBehind = origin.isHere() ? applied < lastKeepAliveIndex : hasPollFailed;
+    boolean isBehind = origin.isHere() ? applied < lastKeepAliveIndex : poll.hasFailed();
     lastKeepAliveIndex = keepAliveIndex;
     if (!isBehind || readLoops.isEmpty()) {
       return;
@@ -124,7 +123,8 @@ final class ChangeFeed {
         structures
             .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), patience)
             .thenAccept(result -> {
-              boolean standsStill = origin.isHere() ? changes.applied() == applied : hasPollFailed;
+              boolean standsStill =
+                  origin.isHere() ? changes.applied() == applied : poll.hasFailed();
               if (isMemberFailure(result) || (isTimeout(result) && standsStill)) {
                 lease.end();
               }
@@ -141,45 +141,9 @@ final class ChangeFeed {
         && refused.why() instanceof Outcome.TimedOut;
   }
 
-  private void keepPolling() {
-    synchronized (this) {
-      if (origin.isHere() || isPolling) {
-        return;
-      }
-      isPolling = true;
-    }
-    structures.schedule(POLL, this::poll);
-  }
-
-  /** Sends one small read on behalf of all waiters. */
-  private void poll() {
-    synchronized (this) {
-      if (!changes.isAwaited()) {
-        isPolling = false;
-        return;
-      }
-    }
-    var unused =
-        structures
-            .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), READ_TIMEOUT)
-            .thenAccept(result -> {
-              hasPollFailed = isMemberFailure(result) || isTimeout(result);
-              if (result instanceof TypedOutcome.Answered<Answer> done) {
-                polled(done.answer().numbers().get(0));
-              }
-              structures.schedule(POLL, this::poll);
-            });
-  }
-
-  /**
-   * Wakes the waiters if the index of the last change or the epoch differs from the previous poll.
-   * A new epoch may have a different state at the same index.
-   */
-  private void polled(long changed) {
-    long epoch = origin.client().epoch();
-    if (changed != changes.index() || epoch != polledEpoch) {
-      polledEpoch = epoch;
-      changes.tellAll(changed);
+  private void keepPolling(String prefix) {
+    if (!origin.isHere()) {
+      poll.cover(prefix);
     }
   }
 }

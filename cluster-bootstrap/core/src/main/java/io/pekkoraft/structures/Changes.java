@@ -1,9 +1,13 @@
 package io.pekkoraft.structures;
 
 import io.pekkoraft.log.Printable;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.annotation.InternalApi;
@@ -22,16 +26,21 @@ public final class Changes {
   /** The delimiter that distinguishes lock names from keys. */
   private static final String LOCK = "\0";
 
-  private record Interest(String prefix, Runnable wake) {}
+  /** Sorts by prefix, so that a change finds its waiters without looking at the others. */
+  private record Interest(String prefix, long ticket) implements Comparable<Interest> {
+    @Override
+    public int compareTo(Interest other) {
+      int order = prefix.compareTo(other.prefix);
+      return order != 0 ? order : Long.compare(ticket, other.ticket);
+    }
+  }
 
-  /**
-   * The registrations in the order in which they were made, so that simulations are deterministic.
-   */
-  private final Map<Long, Interest> interests = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Interest, Runnable> interests = new ConcurrentSkipListMap<>();
 
   private final AtomicLong tickets = new AtomicLong();
   private volatile long index;
   private volatile long applied;
+  private volatile long told;
 
   public static String lock(String name) {
     return LOCK + name + LOCK;
@@ -43,24 +52,34 @@ public final class Changes {
    * @return an action that removes the registration
    */
   Runnable add(String prefix, Runnable wake) {
-    long ticket = tickets.incrementAndGet();
-    interests.put(ticket, new Interest(prefix, wake));
-    return () -> interests.remove(ticket);
+    Interest interest = new Interest(prefix, tickets.incrementAndGet());
+    interests.put(interest, wake);
+    return () -> interests.remove(interest);
   }
 
-  /**
-   * Returns a future that completes with true at the next change. To stop waiting, complete or
-   * cancel it.
-   */
-  public CompletableFuture<Boolean> next(String prefix) {
-    CompletableFuture<Boolean> next = new CompletableFuture<>();
-    Runnable remove = add(prefix, () -> next.complete(true));
-    var unused = next.whenComplete((changed, failure) -> remove.run());
-    return next;
+  /** Begins to wait for the next change with this prefix. */
+  public ChangeWait next(String prefix) {
+    ChangeWait wait = new ChangeWait(this);
+    Runnable remove = add(prefix, wait::wake);
+    var unused = wait.end().whenComplete((end, failure) -> remove.run());
+    return wait;
   }
 
   boolean isAwaited() {
     return !interests.isEmpty();
+  }
+
+  List<String> awaitedPrefixes() {
+    return interests.keySet().stream().map(Interest::prefix).distinct().toList();
+  }
+
+  /**
+   * Returns the index of the last change whose waiters have all been woken, or 0 if the state has
+   * been replaced since. So no change up to this index concerns a waiter that still waits, unless
+   * it came before that waiter.
+   */
+  long told() {
+    return told;
   }
 
   /** Returns the log index of the last change. */
@@ -77,31 +96,48 @@ public final class Changes {
     applied = entry;
   }
 
-  void tell(long changed, Set<String> touched) {
+  void tell(long changed, Collection<String> touched) {
     index = changed;
-    for (Interest interest : interests.values()) {
-      for (String name : touched) {
-        if (name.startsWith(interest.prefix)) {
-          wake(interest);
-          break;
-        }
+    if (isAwaited()) {
+      // Waiters are woken in the order of their arrival, so that simulations are deterministic.
+      Map<Interest, Runnable> found = new TreeMap<>(Comparator.comparingLong(Interest::ticket));
+      touched.forEach(name -> find(name, found));
+      found.forEach(Changes::wake);
+    }
+    told = changed;
+  }
+
+  /**
+   * Finds the waiters for prefixes of the name. They all sort before it. If a waiter for something
+   * else lies between them, the remaining ones sort before the part that it shares with the name.
+   */
+  private void find(String name, Map<Interest, Runnable> found) {
+    Interest before = new Interest(name, Long.MAX_VALUE);
+    for (var at = interests.lowerEntry(before); at != null; at = interests.lowerEntry(before)) {
+      before = at.getKey();
+      int shared = Arrays.mismatch(name.toCharArray(), before.prefix.toCharArray());
+      if (shared < 0 || shared == before.prefix.length()) {
+        found.put(before, at.getValue());
+      } else {
+        before = new Interest(name.substring(0, shared), Long.MAX_VALUE);
       }
     }
   }
 
   void tellAll(long changed) {
     index = changed;
+    told = 0;
     wakeAll();
   }
 
   void wakeAll() {
-    interests.values().forEach(Changes::wake);
+    interests.forEach(Changes::wake);
   }
 
   /** Catches a waiter's exception, which must not fail the state machine. */
-  private static void wake(Interest interest) {
+  private static void wake(Interest interest, Runnable wake) {
     try {
-      interest.wake.run();
+      wake.run();
     } catch (RuntimeException e) {
       LOG.error("a waiter for changes of '{}' has failed", Printable.of(interest.prefix), e);
     }

@@ -5,11 +5,11 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * A read-only request to {@link Structures}.
  *
- * @param text a key, a key prefix, or the name of a lock
+ * @param text a key, a key prefix, or the name of a lock; for {@code CHANGED}, {@link Prefixes}
  * @param after for {@code ENTRIES}, the key after which to begin; for {@code LOCK}, the owner whose
- *     status is requested
- * @param number for {@code EVENTS}, the revision after which to begin; for {@code LOCK}, the
- *     owner's session
+ *     status is requested; for {@code CHANGED}, the client that polls
+ * @param number for {@code EVENTS} and {@code CHANGED}, the revision after which to begin; for
+ *     {@code LOCK}, the owner's session
  */
 @InternalApi
 public record Query(Kind kind, String text, String after, long number) {
@@ -22,7 +22,7 @@ public record Query(Kind kind, String text, String after, long number) {
     EVENTS,
     /** The holders of a lock, and the status of one owner. */
     LOCK,
-    /** The index of the last log entry that changed a key or a lock. */
+    /** The index of the last log entry that changed a key or a lock. See {@link HeldPolls}. */
     CHANGED
   }
 }

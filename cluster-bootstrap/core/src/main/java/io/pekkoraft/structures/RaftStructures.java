@@ -111,7 +111,7 @@ public final class RaftStructures implements AutoCloseable {
 
   /**
    * Creates an instance for a process that runs no member of the group. While it waits for a lock,
-   * holds a registered key or watches a map, it asks the group for changes five times a second.
+   * holds a registered key or watches a map, one query of it waits at the leader for changes.
    *
    * @param client usually a {@code DistantGroup}, but any client of the group works
    * @param timeToLive how long the group keeps the locks and registered keys after its last contact

@@ -27,7 +27,7 @@ final class ReadLoop {
   }
 
   /**
-   * Subscribes to changes, and reads immediately in case the state changed before the subscription.
+   * Subscribes to changes. The first read follows {@link #wake}.
    *
    * @param ended runs when the loop ends, possibly more than once
    */
@@ -45,7 +45,6 @@ final class ReadLoop {
       }
       end = remove;
     }
-    wake();
   }
 
   void wake() {

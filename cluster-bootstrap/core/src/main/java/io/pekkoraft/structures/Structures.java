@@ -8,6 +8,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.layout.MalformedBytesException;
 import io.pekkoraft.layout.UnsupportedVersionException;
 import io.pekkoraft.machine.LeavesArraysAlone;
+import io.pekkoraft.machine.RunningQuery;
 import io.pekkoraft.structures.Claims.Claimant;
 import io.pekkoraft.structures.Command.Acquire;
 import io.pekkoraft.structures.Command.Release;
@@ -48,6 +49,7 @@ public final class Structures implements StateMachine, LeavesArraysAlone {
 
   private final Set<String> touched = new HashSet<>();
   private final Changes changes = new Changes();
+  private final HeldPolls polls = new HeldPolls();
   private volatile Entries entries = new Entries(touched::add);
   private Claims claims = new Claims(name -> touched.add(Changes.lock(name)));
 
@@ -215,6 +217,7 @@ public final class Structures implements StateMachine, LeavesArraysAlone {
     if (!touched.isEmpty()) {
       changed = context.index();
       changes.tell(changed, touched);
+      polls.changed(changed, touched);
       touched.clear();
     }
     return answer;
@@ -252,6 +255,10 @@ public final class Structures implements StateMachine, LeavesArraysAlone {
   @InternalApi
   public Answer answer(byte[] encoded, int pageBytes) {
     Query query = Layout.query(encoded);
+    RunningQuery running = RunningQuery.current();
+    if (running != null) { // each waiter begins with a query
+      running.reportWaiters(changes::isAwaited);
+    }
     return switch (query.kind()) {
       case ENTRY -> entries.entry(query.text());
       case ENTRIES -> entries.entries(query.text(), query.after(), changed, pageBytes);
@@ -260,7 +267,7 @@ public final class Structures implements StateMachine, LeavesArraysAlone {
           claims.state(
               new Claimant(query.text(), query.number(), query.after()),
               StructuresLimits.MAX_ITEMS);
-      case CHANGED -> Answer.of(Answer.Status.DONE, changed);
+      case CHANGED -> polls.answer(query);
     };
   }
 
@@ -304,5 +311,6 @@ public final class Structures implements StateMachine, LeavesArraysAlone {
     publishUsage();
     touched.clear();
     changes.tellAll(changed);
+    polls.replaced(changed);
   }
 }

@@ -65,7 +65,7 @@ final class UpdateCursor<V> {
   /** The changes after this revision are read next. */
   private long after;
 
-  private volatile @Nullable CompletableFuture<Boolean> awaitedChange;
+  private volatile @Nullable ChangeWait awaitedChange;
 
   private UpdateCursor(
       RaftStructures structures,
@@ -144,16 +144,16 @@ final class UpdateCursor<V> {
     return element;
   }
 
-  private CompletableFuture<Boolean> awaitChange(String prefix) {
-    CompletableFuture<Boolean> change = origin.changes().apply(prefix);
+  private ChangeWait awaitChange(String prefix) {
+    ChangeWait change = origin.changes().apply(prefix);
     awaitedChange = change;
     return change;
   }
 
   private void stopWaiting() {
-    CompletableFuture<Boolean> change = awaitedChange;
+    ChangeWait change = awaitedChange;
     if (change != null) {
-      change.cancel(false);
+      change.end().cancel(false);
     }
   }
 

@@ -7,6 +7,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.message.Refusals;
 import io.pekkoraft.structures.Answer.Item;
+import io.pekkoraft.structures.ChangeWait.End;
 import io.pekkoraft.structures.WatchFailure.Reason;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
@@ -64,15 +66,15 @@ public final class WatchReader {
    *
    * @param isHere whether this process has a member, which then answers the reads and signals the
    *     changes
-   * @param changes takes a prefix, and returns a future that completes with true when a key with
-   *     that prefix may have changed
+   * @param changes takes a prefix, and begins a wait that ends when a key with that prefix may have
+   *     changed
    * @param executor completes the results
    */
   public record Origin(
       ActorSystem<?> system,
       RaftClient client,
       boolean isHere,
-      Function<String, CompletableFuture<Boolean>> changes,
+      Function<String, ChangeWait> changes,
       Executor executor) {}
 
   /** Performs one read. An implementation may, for example, limit the memory that reads use. */
@@ -129,7 +131,7 @@ public final class WatchReader {
   /** Waits for the changes after a revision, but only for a few election timeouts. */
   public CompletionStage<Result> next(long after) {
     // Subscribe before reading, so that no change is missed.
-    CompletableFuture<Boolean> change = origin.changes().apply(watched);
+    ChangeWait change = origin.changes().apply(watched);
     long askedNanos = time.monotonicNanos();
     return read(after, recent)
         .thenCompose(outcome ->
@@ -142,7 +144,7 @@ public final class WatchReader {
                     ? answered(answered, after, change)
                     : refused(((ReadOutcome.Refused) outcome).why(), after, askedNanos),
             origin.executor())
-        .whenComplete((result, failure) -> change.cancel(false));
+        .whenComplete((result, failure) -> change.end().cancel(false));
   }
 
   private CompletionStage<ReadOutcome> read(long after, ReadConsistency consistency) {
@@ -171,7 +173,7 @@ public final class WatchReader {
   }
 
   private CompletionStage<Result> answered(
-      ReadOutcome.Answered answered, long after, CompletableFuture<Boolean> change) {
+      ReadOutcome.Answered answered, long after, ChangeWait change) {
     isRefused = false;
     Answer answer = Layout.answer(answered.answer());
     if (answer.status() == Answer.Status.FORGOTTEN || isBefore(answered, after)) {
@@ -179,7 +181,8 @@ public final class WatchReader {
     }
     Batch batch = new Batch(answer.items(), answer.numbers().get(1));
     return batch.items().isEmpty()
-        ? await(change, electionTimeout.multipliedBy(INTERVAL), batch)
+        ? await(
+            change.end(), electionTimeout.multipliedBy(INTERVAL), change::timeout, batch.revision())
         : now(batch);
   }
 
@@ -215,7 +218,7 @@ public final class WatchReader {
     }
     long refusedNanos = time.monotonicNanos() - refusedSinceNanos;
     if (refusedNanos < electionTimeout.multipliedBy(PATIENCE).toNanos()) {
-      return await(new CompletableFuture<>(), PAUSE, new Batch(List.of(), after));
+      return await(new CompletableFuture<>(), PAUSE, () -> new End(false, 0), after);
     }
     isRefused = false;
     return now(
@@ -224,16 +227,22 @@ public final class WatchReader {
             "changes could not be read for %d ms: %s".formatted(refusedNanos / 1_000_000, why)));
   }
 
-  /** Completes with {@code result} when a change occurs or the timeout expires. */
+  /**
+   * Completes with an empty batch when a change occurs or the timeout expires. The batch covers the
+   * changes of other keys meanwhile. So the next read need not search them, and misses nothing if
+   * the history has dropped them.
+   */
   private CompletionStage<Result> await(
-      CompletableFuture<Boolean> change, Duration longest, Result result) {
+      CompletableFuture<End> change, Duration longest, Supplier<End> timeout, long revision) {
     long fromNanos = time.monotonicNanos();
-    return Deadlines.complete(origin.system(), change, longest, () -> false)
+    return Deadlines.complete(origin.system(), change, longest, timeout)
         .thenApplyAsync(
-            changed -> {
+            end -> {
               boolean schedulerHasStopped =
-                  !changed && time.monotonicNanos() - fromNanos < longest.toNanos() / 2;
-              return schedulerHasStopped ? terminating() : result;
+                  !end.isChange() && time.monotonicNanos() - fromNanos < longest.toNanos() / 2;
+              return schedulerHasStopped
+                  ? terminating()
+                  : new Batch(List.of(), Math.max(revision, end.quietThrough()));
             },
             origin.executor());
   }

@@ -21,7 +21,8 @@ class ReadLoopTest {
             })
         .begin(changes, "m/", () -> {});
     changes.tell(1, Set.of("m/a"));
-    changes.tell(2, Set.of("m/b"));
+    changes.tell(2, Set.of("m/a"));
+    changes.tell(3, Set.of("m/b"));
     assertThat(reads).hasSize(1);
     reads.get(0).complete(false);
     assertThat(reads).hasSize(2);

@@ -154,6 +154,9 @@ public interface NodePorts {
   /** See {@link Applier#keyRoom}. */
   KeyRoom keyRoom();
 
+  /** See {@link Applier#hasWaiters}. */
+  boolean hasWaiters();
+
   /** See {@link io.pekkoraft.machine.EffectWatch#trouble}. */
   String effectTrouble();
 

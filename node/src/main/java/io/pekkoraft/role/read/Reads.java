@@ -93,6 +93,11 @@ public final class Reads {
     return appliedFreshness.age();
   }
 
+  /** Returns whether a read waits for a later entry, or a waiter of the state machine for any. */
+  public boolean awaitEntriesAfter(long index) {
+    return waiting.higherKey(index) != null || ports.hasWaiters();
+  }
+
   /** Queues the read until the state includes the entry at {@code index}. */
   void await(long index, ReadRequest read) {
     waiting.computeIfAbsent(index, absent -> new ArrayList<>()).add(read);

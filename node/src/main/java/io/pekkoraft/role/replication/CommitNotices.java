@@ -5,10 +5,12 @@ import io.pekkoraft.role.context.NodeContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends an extra heartbeat shortly after a commit. Followers normally learn of a commit from the
- * next append. If no append follows, they would otherwise wait up to a whole heartbeat interval.
- * One extra heartbeat covers all commits until the timer fires, so the cost does not grow with the
- * load.
+ * Sends an extra heartbeat after a commit. Followers normally learn of a commit from the next
+ * append. If no append follows, they would otherwise wait up to a whole heartbeat interval.
+ *
+ * <p>A follower at which a reader waits is told at once. In the journal, all followers are also
+ * told by a timer. One heartbeat then covers all commits until it fires, so the cost does not grow
+ * with the load.
  */
 public final class CommitNotices {
   /**
@@ -35,7 +37,24 @@ public final class CommitNotices {
 
   public void onTimeout() {
     isArmed = false;
-    replication.announceCommit();
+    replication.announceCommit(follower -> true);
+  }
+
+  /**
+   * Tells the followers with readers that the whole log is committed. While it is not, the reply to
+   * a later append asks again.
+   */
+  public void tellReaders() {
+    long last = node.state().log().lastIndex();
+    if (node.state().commitIndex() < last) {
+      return;
+    }
+    for (Progress progress : replication.followers()) {
+      if (progress.awaitedIndex == last) {
+        progress.awaitedIndex = 0;
+        replication.announceCommit(progress::equals);
+      }
+    }
   }
 
   /** Called when the member stops leading. */

@@ -119,11 +119,11 @@ final class HeartbeatSender {
     return now;
   }
 
-  /** Sends a heartbeat to the followers that are not being probed or sent a snapshot. */
-  void announceCommit() {
+  /** Sends a heartbeat to the chosen followers that are not being probed or sent a snapshot. */
+  void announceCommit(Predicate<Progress> chosen) {
     long now = clock.stamp();
     for (Progress progress : replication.followers()) {
-      if (progress.mode() == Progress.Mode.REPLICATE) {
+      if (progress.mode() == Progress.Mode.REPLICATE && chosen.test(progress)) {
         send(progress, now, List.of());
       }
     }

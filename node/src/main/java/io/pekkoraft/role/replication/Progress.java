@@ -129,6 +129,12 @@ public final class Progress {
 
   private ResultAgreement results = ResultAgreement.UNKNOWN;
 
+  /**
+   * The last entry that the follower has accepted while a reader waited there. It is 0 if there was
+   * none, or if the follower has been told of that entry's commit.
+   */
+  long awaitedIndex;
+
   // --- the follower's condition
 
   /**

@@ -21,6 +21,7 @@ import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -344,8 +345,8 @@ public final class Replication {
     heartbeats.sendTo(heartbeats::isDue);
   }
 
-  void announceCommit() {
-    heartbeats.announceCommit();
+  void announceCommit(Predicate<Progress> chosen) {
+    heartbeats.announceCommit(chosen);
   }
 
   /** See {@link HeartbeatSender#confirmLeadership}. */
@@ -389,6 +390,9 @@ public final class Replication {
           if (reply.success()) {
             progress.matched(reply.index(), node.monotonicNanos());
             progress.accepted();
+            if (reply.isAwaited()) {
+              progress.awaitedIndex = Math.max(progress.awaitedIndex, reply.index());
+            }
           } else if (progress.contradicts(reply.previousIndex(), reply.sentNanos())) {
             if (progress.contradicted()) {
               node.observer()

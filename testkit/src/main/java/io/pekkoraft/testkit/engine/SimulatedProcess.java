@@ -276,6 +276,11 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   @Override
+  public boolean hasWaiters() {
+    return machine.hasWaiters();
+  }
+
+  @Override
   public ResultHistory results() {
     return machine.results();
   }

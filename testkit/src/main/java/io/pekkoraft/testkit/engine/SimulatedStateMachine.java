@@ -119,6 +119,10 @@ final class SimulatedStateMachine {
     return applier.keyRoom();
   }
 
+  boolean hasWaiters() {
+    return applier.hasWaiters();
+  }
+
   ResultHistory results() {
     return applier.results();
   }

@@ -224,6 +224,11 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
+  public boolean hasWaiters() {
+    return delegate.hasWaiters();
+  }
+
+  @Override
   public boolean awaitsStateCheck() {
     return delegate.awaitsStateCheck();
   }

@@ -246,7 +246,7 @@ final class LockRoute {
       if (response.isDone()) {
         return;
       }
-      CompletableFuture<Boolean> change = structures.changes().next(Changes.lock(acquire.name()));
+      CompletableFuture<?> change = structures.changes().next(Changes.lock(acquire.name())).end();
       var unused = response.whenComplete((any, failure) -> change.cancel(false));
       Query state = new Query(Query.Kind.LOCK, acquire.name(), acquire.owner(), 0);
       calls

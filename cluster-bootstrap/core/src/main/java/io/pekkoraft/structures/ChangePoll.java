@@ -1,0 +1,159 @@
+package io.pekkoraft.structures;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Wakes the waiters of a process without a member. One query names the prefixes that they wait for,
+ * and the leader {@linkplain HeldPolls holds it} until something with such a prefix changes. If the
+ * leader cannot hold it, the next query follows after a pause. Followers are not asked, because
+ * they may be cut off from the group. Thread-safe.
+ */
+final class ChangePoll {
+  /** A prefix outlasts its waiters for so long, because a watch waits anew after each change. */
+  private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final RaftStructures structures;
+  private final Changes changes;
+  private final TimeAndChance time;
+
+  /** The prefixes of the waiters that the present query does not cover. */
+  private final Set<String> uncovered = new LinkedHashSet<>();
+
+  private String client = "";
+  private Prefixes prefixes = Prefixes.NONE;
+  private long collectedNanos;
+  private boolean isPolling;
+
+  /** Whether a query is under way, and the leader has not been asked to end it. */
+  private boolean mayBeHeld;
+
+  /** The epoch to which {@link Changes#index} belongs. */
+  private volatile long polledEpoch;
+
+  private volatile boolean hasFailed;
+
+  ChangePoll(RaftStructures structures, Changes changes, TimeAndChance time) {
+    this.structures = structures;
+    this.changes = changes;
+    this.time = time;
+  }
+
+  /** Returns whether the last query timed out, or met a failed member. */
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  /** Call this after a waiter has registered with the {@link Changes}, and before it reads. */
+  void cover(String prefix) {
+    boolean begins;
+    synchronized (this) {
+      begins = !isPolling;
+      isPolling = true;
+      if (!prefixes.cover(prefix)) {
+        uncovered.add(prefix);
+      }
+    }
+    if (begins) {
+      poll();
+    } else {
+      endIfTooNarrow();
+    }
+  }
+
+  private void poll() {
+    long epoch = structures.epoch();
+    Query query;
+    synchronized (this) {
+      updatePrefixes();
+      isPolling = !prefixes.all().isEmpty();
+      if (!isPolling) {
+        return;
+      }
+      client = client.isEmpty() ? Long.toHexString(time.newBootId()) : client;
+      query = new Query(Query.Kind.CHANGED, prefixes.text(), client, changes.index());
+    }
+    CompletionStage<TypedOutcome<Answer>> asked = ask(query);
+    synchronized (this) {
+      mayBeHeld = true;
+    }
+    var unused = asked.thenAccept(result -> answered(result, epoch));
+    endIfTooNarrow();
+  }
+
+  private void updatePrefixes() {
+    long now = time.monotonicNanos();
+    if (prefixes.all().isEmpty() || now - collectedNanos >= LINGER_NANOS) {
+      collectedNanos = now;
+      prefixes = Prefixes.covering(changes.awaitedPrefixes());
+    } else if (!uncovered.isEmpty()) {
+      uncovered.addAll(prefixes.all());
+      prefixes = Prefixes.covering(uncovered);
+    }
+    uncovered.clear();
+  }
+
+  /** Has the leader answer the held query, so that the next one can cover the new waiters. */
+  private void endIfTooNarrow() {
+    Query end;
+    synchronized (this) {
+      if (uncovered.isEmpty() || !mayBeHeld) {
+        return;
+      }
+      mayBeHeld = false;
+      end = new Query(Query.Kind.CHANGED, "", client, 0);
+    }
+    var unused = ask(end);
+  }
+
+  private CompletionStage<TypedOutcome<Answer>> ask(Query query) {
+    return structures.ask(query, ReadConsistency.lease(), ChangeFeed.READ_TIMEOUT);
+  }
+
+  private void answered(TypedOutcome<Answer> result, long askedInEpoch) {
+    List<String> unasked;
+    synchronized (this) {
+      mayBeHeld = false;
+      unasked = List.copyOf(uncovered);
+    }
+    hasFailed =
+        result instanceof TypedOutcome.Unanswered<Answer>(Outcome why)
+            && (why instanceof Outcome.MemberFailed || why instanceof Outcome.TimedOut);
+    if (result.isAnswered() && tell(result.answer(), askedInEpoch, unasked)) {
+      poll();
+    } else {
+      structures.schedule(ChangeFeed.PAUSE, this::poll);
+    }
+  }
+
+  /**
+   * Wakes the waiters that the answer may concern. A new epoch may have a different state at the
+   * same index, so it wakes all.
+   *
+   * @param unasked the prefixes about which the answer says nothing
+   * @return false if the leader has not held the query, although it had no change to report
+   */
+  private boolean tell(Answer answer, long askedInEpoch, List<String> unasked) {
+    long changed = answer.numbers().get(0);
+    boolean namesAll = answer.numbers().equals(List.of(changed, HeldPolls.NAMES_ALL));
+    boolean isForgotten = answer.status() == Answer.Status.FORGOTTEN;
+    boolean isOtherEpoch = askedInEpoch != polledEpoch || askedInEpoch != structures.epoch();
+    polledEpoch = askedInEpoch;
+    if (namesAll && !isOtherEpoch) {
+      List<String> names = new ArrayList<>(unasked);
+      answer.items().forEach(item -> names.add(item.key()));
+      changes.tell(changed, names);
+    } else if (changed != changes.index() || isForgotten || isOtherEpoch) {
+      changes.tellAll(changed);
+    }
+    return namesAll || isForgotten;
+  }
+}
