@@ -9,21 +9,26 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
-import java.util.LinkedHashMap;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the entries of a map as JSON, in parts for {@link AnswerChunks}. */
 public final class ItemJson {
   private static final int DECODED_AT_ONCE = 4096;
+
+  /** A page with no more bytes of keys and values is rendered at once, which is faster. */
+  private static final int SMALL_PAGE_BYTES = 64 << 10;
 
   private ItemJson() {}
 
@@ -35,9 +40,8 @@ public final class ItemJson {
    *     "value", so that the object's fields stay in alphabetical order
    */
   public static Stream<Supplier<String>> object(String prefix, Item item, Map<String, ?> more) {
-    Map<String, @Nullable Object> fields = new LinkedHashMap<>(more);
-    fields.put("key", item.key().substring(prefix.length()));
-    fields.put("revision", item.revision());
+    Map<String, @Nullable Object> fields = fieldsWithoutValue(prefix, item);
+    fields.putAll(more);
     String object = Json.render(fields);
     String inside = object.substring(1, object.length() - 1);
     byte[] value = item.value();
@@ -49,12 +53,39 @@ public final class ItemJson {
         : AnswerChunks.between("{\"base64\":\"", AnswerChunks.base64(value), "\"," + inside + "}");
   }
 
+  private static Map<String, @Nullable Object> fieldsWithoutValue(String prefix, Item item) {
+    Map<String, @Nullable Object> fields = new TreeMap<>();
+    fields.put("key", item.key().substring(prefix.length()));
+    fields.put("revision", item.revision());
+    return fields;
+  }
+
+  private static Map<String, @Nullable Object> fields(String prefix, Item entry) {
+    Map<String, @Nullable Object> fields = fieldsWithoutValue(prefix, entry);
+    byte[] value = valueOf(entry);
+    if (isText(value)) {
+      fields.put("value", new String(value, UTF_8));
+    } else {
+      fields.put("base64", Base64.getEncoder().encodeToString(value));
+    }
+    return fields;
+  }
+
+  private static byte[] valueOf(Item entry) {
+    return Objects.requireNonNull(entry.value(), "a page lists no deleted key");
+  }
+
   /** Renders one page of a map's entries. */
-  static HttpEntity.Chunked page(
-      String prefix, List<Item> items, LineCursor cursor, boolean hasMore) {
+  static ResponseEntity page(String prefix, List<Item> items, LineCursor cursor, boolean hasMore) {
     String rest =
         Json.render(
             Map.of("cursor", cursor.toString(), "more", hasMore, "revision", cursor.revision()));
+    if (items.stream().mapToLong(item -> item.key().length() + valueOf(item).length).sum()
+        <= SMALL_PAGE_BYTES) {
+      String entries = Json.render(items.stream().map(item -> fields(prefix, item)).toList());
+      return HttpEntities.create(
+          ContentTypes.APPLICATION_JSON, "{\"entries\":" + entries + "," + rest.substring(1));
+    }
     Stream<Supplier<String>> parts =
         IntStream.rangeClosed(-1, items.size())
             .boxed()
