@@ -44,6 +44,10 @@ final class HeldReads {
     holds.remove(read.answer);
   }
 
+  synchronized boolean has(QueuedRequest<?> request) {
+    return holds.containsKey(request.answer);
+  }
+
   /** Returns when the oldest hold ends, or {@link Long#MAX_VALUE} if there is none. */
   synchronized long earliestEnd() {
     return holds.isEmpty() ? Long.MAX_VALUE : holds.values().iterator().next().endNanos;

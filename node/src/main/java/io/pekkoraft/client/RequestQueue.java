@@ -462,9 +462,10 @@ public final class RequestQueue implements RequestChannel {
     return slots.isEmpty();
   }
 
-  /** The unanswered requests, oldest first. */
+  /** The unanswered requests, oldest first, without the reads that wait for a change. */
   public List<ClientRequest> unanswered() {
     List<QueuedRequest<?>> all = slots.all();
+    all.removeIf(held::has);
     all.sort(Comparator.comparingLong(QueuedRequest::submittedNanos));
     return List.copyOf(all);
   }

@@ -249,6 +249,7 @@ public final class Applier {
         request.complete(isSkipped ? skippedOutcome(entry) : outcome(entry, result));
       }
     }
+    answers.entriesEnded(stopped == null);
     if (stopped != null || entries.isEmpty()) {
       return failure;
     }

@@ -6,7 +6,9 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.file.TransientIoException;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -19,6 +21,7 @@ final class QueryAnswers {
 
   private final AtomicReference<@Nullable Throwable> storeError = new AtomicReference<>();
   private volatile BooleanSupplier waiters = () -> false;
+  private final Queue<Runnable> afterEntries = new ArrayDeque<>();
 
   QueryAnswers(MachineAdapter machine, @Nullable DurableState store) {
     this.machine = machine;
@@ -66,6 +69,19 @@ final class QueryAnswers {
                 ScopedValue.where(RunningQuery.CURRENT, running).call(() -> machine.query(query)));
     if (!running.isHeld() || outcome instanceof ReadOutcome.Refused) {
       read.complete(outcome);
+    }
+  }
+
+  void afterEntries(Runnable task) {
+    afterEntries.add(task);
+  }
+
+  /** Runs the tasks of {@link RunningQuery#afterEntries}, or drops them. */
+  void entriesEnded(boolean areComplete) {
+    for (Runnable task = afterEntries.poll(); task != null; task = afterEntries.poll()) {
+      if (areComplete) {
+        task.run();
+      }
     }
   }
 

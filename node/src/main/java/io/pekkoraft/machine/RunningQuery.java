@@ -57,6 +57,14 @@ public final class RunningQuery {
     return isHeld;
   }
 
+  /**
+   * Runs the task once the entries are complete that the state machine is applying, unless it fails
+   * at one. Call this on the state machine's thread.
+   */
+  public void afterEntries(Runnable task) {
+    answers.afterEntries(task);
+  }
+
   boolean isHeld() {
     return isHeld;
   }

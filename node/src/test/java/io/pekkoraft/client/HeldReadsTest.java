@@ -38,13 +38,13 @@ class HeldReadsTest {
     assertThat(hold()).isTrue();
     assertThat(queue.nanosUntilExpiry()).isEqualTo(HOLD.toNanos());
     assertThat(hold()).isFalse();
+    assertThat(queue.unanswered()).as("the requests that `why` explains").hasSize(1);
 
     now += HOLD.toNanos() - 1;
     queue.expire();
-    assertThat(queue.unanswered()).hasSize(3);
+    assertThat(hurried).isZero();
     now++;
     queue.expire();
-    assertThat(queue.unanswered()).hasSize(1);
     assertThat(hold()).isTrue();
   }
 

@@ -6,6 +6,7 @@ import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,9 @@ final class ChangePoll {
   /** A prefix outlasts its waiters for so long, because a watch waits anew after each change. */
   private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** Shortened prefixes also cover other keys. This pause limits what their changes cost. */
+  private static final Duration PAUSE_AFTER_OTHERS = Duration.ofMillis(20);
+
   private final RaftStructures structures;
   private final Changes changes;
   private final TimeAndChance time;
@@ -30,6 +34,7 @@ final class ChangePoll {
 
   private String client = "";
   private Prefixes prefixes = Prefixes.NONE;
+  private boolean areShortened;
   private long collectedNanos;
   private boolean isPolling;
 
@@ -93,12 +98,18 @@ final class ChangePoll {
     long now = time.monotonicNanos();
     if (prefixes.all().isEmpty() || now - collectedNanos >= LINGER_NANOS) {
       collectedNanos = now;
-      prefixes = Prefixes.covering(changes.awaitedPrefixes());
+      areShortened = false;
+      setPrefixes(changes.awaitedPrefixes());
     } else if (!uncovered.isEmpty()) {
       uncovered.addAll(prefixes.all());
-      prefixes = Prefixes.covering(uncovered);
+      setPrefixes(uncovered);
     }
     uncovered.clear();
+  }
+
+  private void setPrefixes(Collection<String> awaited) {
+    prefixes = Prefixes.covering(awaited);
+    areShortened |= !Set.copyOf(prefixes.all()).containsAll(awaited);
   }
 
   /** Has the leader answer the held query, so that the next one can cover the new waiters. */
@@ -120,17 +131,23 @@ final class ChangePoll {
 
   private void answered(TypedOutcome<Answer> result, long askedInEpoch) {
     List<String> unasked;
+    boolean coversOthers;
     synchronized (this) {
+      coversOthers = areShortened;
       mayBeHeld = false;
       unasked = List.copyOf(uncovered);
     }
     hasFailed =
         result instanceof TypedOutcome.Unanswered<Answer>(Outcome why)
             && (why instanceof Outcome.MemberFailed || why instanceof Outcome.TimedOut);
-    if (result.isAnswered() && tell(result.answer(), askedInEpoch, unasked)) {
+    Duration pause =
+        result.isAnswered()
+            ? tell(result.answer(), askedInEpoch, unasked, coversOthers)
+            : ChangeFeed.PAUSE;
+    if (pause.isZero()) {
       poll();
     } else {
-      structures.schedule(ChangeFeed.PAUSE, this::poll);
+      structures.schedule(pause, this::poll);
     }
   }
 
@@ -139,9 +156,10 @@ final class ChangePoll {
    * same index, so it wakes all.
    *
    * @param unasked the prefixes about which the answer says nothing
-   * @return false if the leader has not held the query, although it had no change to report
+   * @return the time until the next query
    */
-  private boolean tell(Answer answer, long askedInEpoch, List<String> unasked) {
+  private Duration tell(
+      Answer answer, long askedInEpoch, List<String> unasked, boolean coversOthers) {
     long changed = answer.numbers().get(0);
     boolean namesAll = answer.numbers().equals(List.of(changed, HeldPolls.NAMES_ALL));
     boolean isForgotten = answer.status() == Answer.Status.FORGOTTEN;
@@ -150,10 +168,13 @@ final class ChangePoll {
     if (namesAll && !isOtherEpoch) {
       List<String> names = new ArrayList<>(unasked);
       answer.items().forEach(item -> names.add(item.key()));
-      changes.tell(changed, names);
+      boolean hasWoken = changes.tell(changed, names);
+      if (coversOthers && !hasWoken && !names.isEmpty()) {
+        return PAUSE_AFTER_OTHERS;
+      }
     } else if (changed != changes.index() || isForgotten || isOtherEpoch) {
       changes.tellAll(changed);
     }
-    return namesAll || isForgotten;
+    return namesAll || isForgotten ? Duration.ZERO : ChangeFeed.PAUSE;
   }
 }

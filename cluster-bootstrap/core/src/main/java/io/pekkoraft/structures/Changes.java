@@ -74,9 +74,9 @@ public final class Changes {
   }
 
   /**
-   * Returns the index of the last change whose waiters have all been woken, or 0 if the state has
-   * been replaced since. So no change up to this index concerns a waiter that still waits, unless
-   * it came before that waiter.
+   * Returns an index through which all entries have woken their waiters, or 0 if the state has been
+   * replaced since. So no change up to this index concerns a waiter that still waits, unless it
+   * came before that waiter.
    */
   long told() {
     return told;
@@ -96,15 +96,15 @@ public final class Changes {
     applied = entry;
   }
 
-  void tell(long changed, Collection<String> touched) {
+  /** Wakes the waiters for these names, and returns whether there were any. */
+  boolean tell(long changed, Collection<String> touched) {
     index = changed;
-    if (isAwaited()) {
-      // Waiters are woken in the order of their arrival, so that simulations are deterministic.
-      Map<Interest, Runnable> found = new TreeMap<>(Comparator.comparingLong(Interest::ticket));
-      touched.forEach(name -> find(name, found));
-      found.forEach(Changes::wake);
-    }
-    told = changed;
+    // Waiters are woken in the order of their arrival, so that simulations are deterministic.
+    Map<Interest, Runnable> found = new TreeMap<>(Comparator.comparingLong(Interest::ticket));
+    touched.forEach(name -> find(name, found));
+    found.forEach(Changes::wake);
+    told = changed - 1; // an entry may change more, for example when it ends several sessions
+    return !found.isEmpty();
   }
 
   /**

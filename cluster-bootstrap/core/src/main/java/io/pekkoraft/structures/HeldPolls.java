@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * A member's side of each remote client's {@link ChangePoll}. It keeps a poll unanswered until a
@@ -27,8 +27,8 @@ final class HeldPolls {
 
   private final Changes waiting = new Changes();
 
-  /** The actions that end the held polls, by client. */
-  private final Map<String, Runnable> held = new ConcurrentHashMap<>();
+  /** The held polls by client. They are sorted, so that simulations are deterministic. */
+  private final Map<String, Hold> held = new ConcurrentSkipListMap<>();
 
   /** The latest changes, which bridge the time between two polls of a client. */
   private final Deque<Change> recent = new ArrayDeque<>();
@@ -47,14 +47,15 @@ final class HeldPolls {
   void replaced(long changed) {
     recent.clear();
     forgottenThrough = changed;
+    held.values().forEach(hold -> hold.answer.complete(Answer.of(Status.FORGOTTEN, changed)));
     waiting.tellAll(changed);
   }
 
   /** Answers or holds a query of the kind {@link Query.Kind#CHANGED}. */
   Answer answer(Query poll) {
-    Runnable earlier = held.get(poll.after());
+    Hold earlier = held.get(poll.after());
     if (earlier != null) {
-      earlier.run();
+      earlier.hurry();
     }
     Prefixes prefixes = Prefixes.parse(poll.text());
     if (!prefixes.all().isEmpty()) {
@@ -62,32 +63,59 @@ final class HeldPolls {
       if (missed.status() == Status.FORGOTTEN || !missed.items().isEmpty()) {
         return missed;
       }
-      hold(poll.after(), prefixes);
+      RunningQuery running = RunningQuery.current();
+      if (running != null) {
+        new Hold(running, prefixes).begin(poll.after());
+      }
     }
     return Answer.of(Status.DONE, waiting.index());
   }
 
-  private void hold(String client, Prefixes prefixes) {
-    RunningQuery running = RunningQuery.current();
-    CompletableFuture<Answer> answer = new CompletableFuture<>();
-    long since = waiting.index();
-    Runnable hurry = () -> answer.complete(naming(Math.max(since, waiting.told()), List.of()));
-    if (running == null || !running.answerLater(answer.thenApply(Layout::answer), hurry)) {
-      return;
+  /** The client takes the index of the answer for complete, so no answer names a running entry. */
+  private final class Hold {
+    final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final RunningQuery running;
+    private final Prefixes prefixes;
+    private final long since = waiting.index();
+
+    /** No change through this index has the prefixes. It is set at the first one that has. */
+    private volatile long lastQuiet = Long.MAX_VALUE;
+
+    Hold(RunningQuery running, Prefixes prefixes) {
+      this.running = running;
+      this.prefixes = prefixes;
     }
-    Runnable wake =
-        () -> {
-          if (!answer.isDone()) {
-            answer.complete(changesAfter(waiting.index() - 1, prefixes));
-          }
-        };
-    List<Runnable> removals = prefixes.all().stream().map(one -> waiting.add(one, wake)).toList();
-    held.put(client, hurry);
-    var unused =
-        answer.thenRun(() -> {
-          removals.forEach(Runnable::run);
-          held.remove(client, hurry);
-        });
+
+    void begin(String client) {
+      if (!running.answerLater(answer.thenApply(Layout::answer), this::hurry)) {
+        return;
+      }
+      List<Runnable> removals =
+          prefixes.all().stream().map(prefix -> waiting.add(prefix, this::wake)).toList();
+      held.put(client, this);
+      var unused =
+          answer.thenRun(() -> {
+            removals.forEach(Runnable::run);
+            held.remove(client, this);
+          });
+    }
+
+    private void wake() {
+      if (lastQuiet == Long.MAX_VALUE) {
+        lastQuiet = quietThrough();
+        running.afterEntries(() -> answer.complete(changesAfter(lastQuiet, prefixes)));
+      }
+    }
+
+    /** Any thread may call this. */
+    void hurry() {
+      answer.complete(naming(quietThrough(), List.of()));
+    }
+
+    private long quietThrough() {
+      long told = waiting.told(); // first, because a change sets lastQuiet before it raises this
+      return Math.clamp(told, since, lastQuiet);
+    }
   }
 
   private Answer changesAfter(long index, Prefixes prefixes) {

@@ -135,6 +135,26 @@ final class PromptWaitersTest {
   }
 
   @Test
+  void writes_to_other_keys_cost_a_client_next_to_nothing_however_many_prefixes_it_waits_for() {
+    RaftStructures client = at(Place.CLIENT);
+    int[] messages = {0};
+    cluster.network().onSend(flight -> messages[0]++);
+    List<Integer> costs = new ArrayList<>();
+    for (int watches : List.of(0, 1, 100)) {
+      for (int i = 0; i < watches; i++) {
+        watch(client, "user-%08d".formatted(i * 600));
+      }
+      cluster.elapse(Duration.ofMillis(2_100));
+      messages[0] = 0;
+      for (int i = 0; i < 200; i++) {
+        put(leader, "user-%08d".formatted(i * 300 + 1));
+      }
+      costs.add(messages[0]);
+    }
+    assertThat(costs).allMatch(cost -> cost < costs.getFirst() + 100);
+  }
+
+  @Test
   void a_client_whose_poll_waits_at_a_leader_that_is_cut_off_misses_nothing() {
     watch(at(Place.CLIENT), "key");
     cluster.elapse(Duration.ofSeconds(2));
