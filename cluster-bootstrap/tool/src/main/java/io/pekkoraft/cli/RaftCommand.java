@@ -31,8 +31,10 @@ import io.pekkoraft.cli.store.WatchCommand;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The command {@code raft}. */
 @Command(
@@ -98,8 +100,25 @@ public final class RaftCommand {
       // The server has its own logging and exit codes.
       System.exit(runServer(Arrays.copyOfRange(arguments, 1, arguments.length)));
     } else {
-      Launcher.exit(new RaftCommand(), arguments);
+      Launcher.exit(commandFor(arguments), arguments);
     }
+  }
+
+  /**
+   * Leaves the other subcommands out if the first argument names one. Reading the options of all
+   * would take longer than a request.
+   */
+  private static Object commandFor(String[] arguments) {
+    Command raft = RaftCommand.class.getAnnotation(Command.class);
+    for (Class<?> subcommand : raft.subcommands()) {
+      String name = subcommand.getAnnotation(Command.class).name();
+      if (arguments.length > 0 && arguments[0].equals(name) && subcommand != HelpCommand.class) {
+        return CommandSpec.create()
+            .name(raft.name())
+            .addSubcommand(name, new CommandLine(subcommand));
+      }
+    }
+    return new RaftCommand();
   }
 
   private static int runServer(String[] arguments) {
@@ -114,6 +133,6 @@ public final class RaftCommand {
 
   /** Runs any command but {@code server}, and returns the exit code. */
   public static int run(Console console, String... arguments) {
-    return Launcher.run(new RaftCommand(), console, arguments);
+    return Launcher.run(commandFor(arguments), console, arguments);
   }
 }

@@ -47,10 +47,10 @@ public final class HttpAccess {
    * certificates would take longer than the rest of a short command.
    */
   private static final HttpClient PLAIN =
-      builder()
-          .sslContext(new SSLContext(null, null, "none") {})
-          .sslParameters(new SSLParameters())
-          .build();
+      build(
+          HttpClient.newBuilder()
+              .sslContext(new SSLContext(null, null, "none") {})
+              .sslParameters(new SSLParameters()));
 
   private final Map<String, String> variables;
   private @Nullable HttpClient secure;
@@ -74,10 +74,9 @@ public final class HttpAccess {
     return new NodeClient(address, this);
   }
 
-  private static HttpClient.Builder builder() {
-    return HttpClient.newBuilder()
-        .version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(Duration.ofSeconds(5));
+  private static HttpClient build(HttpClient.Builder withTls) {
+    return OpenClients.add(
+        withTls.version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(5)).build());
   }
 
   /**
@@ -99,10 +98,8 @@ public final class HttpAccess {
     }
     if (secure == null) {
       try {
-        secure =
-            builder()
-                .sslContext(PemFiles.context(file(CERTIFICATE), file(KEY), file(AUTHORITIES)).get())
-                .build();
+        SSLContext tls = PemFiles.context(file(CERTIFICATE), file(KEY), file(AUTHORITIES)).get();
+        secure = build(HttpClient.newBuilder().sslContext(tls));
       } catch (IllegalArgumentException unfit) {
         throw OperatorException.configuration(
             "%s, %s and %s must name PEM files; %s"

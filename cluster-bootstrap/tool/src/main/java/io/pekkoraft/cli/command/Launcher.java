@@ -3,6 +3,7 @@ package io.pekkoraft.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.admin.time.DurationText;
+import io.pekkoraft.cli.admin.OpenClients;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.membership.MembersResponse;
@@ -39,6 +40,7 @@ public final class Launcher {
     Console console = new Console(System.getenv(), System.in, System.out, System.err);
     int code = run(command, console, arguments);
     SignalGuard.reported();
+    OpenClients.shutDown();
     System.exit(code);
   }
 

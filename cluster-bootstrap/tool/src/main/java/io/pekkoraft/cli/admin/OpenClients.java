@@ -1,0 +1,26 @@
+package io.pekkoraft.cli.admin;
+
+import java.net.http.HttpClient;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/**
+ * The HTTP clients of this process. Each has a thread that waits in native code, and the JVM waits
+ * 300 ms for such a thread before it exits. Thread-safe.
+ */
+public final class OpenClients {
+  private static final Set<HttpClient> ALL = Collections.newSetFromMap(new WeakHashMap<>());
+
+  private OpenClients() {}
+
+  static synchronized HttpClient add(HttpClient client) {
+    ALL.add(client);
+    return client;
+  }
+
+  /** Ends all clients, and the requests that are under way. Call this just before the exit. */
+  public static synchronized void shutDown() {
+    ALL.forEach(HttpClient::shutdownNow);
+  }
+}
