@@ -140,6 +140,12 @@ public final class ClusterBenchmark {
           members.run(size);
         }
       }
+      case WAITERS -> {
+        describeMachine();
+        try (var processes = new Waiters(directory, OUT)) {
+          processes.run(size);
+        }
+      }
       case JGROUPS, POSTGRESQL, POSTGRESQL_UNSHARDED -> {
         describeMachine();
         OUT.println(options.delays().describe());

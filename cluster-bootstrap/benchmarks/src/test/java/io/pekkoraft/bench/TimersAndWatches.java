@@ -1,6 +1,8 @@
 package io.pekkoraft.bench;
 
-import com.typesafe.config.ConfigFactory;
+import static io.pekkoraft.bench.EmbeddedSystems.join;
+import static io.pekkoraft.bench.EmbeddedSystems.leaderOf;
+
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.StateMachine;
@@ -29,7 +31,6 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.serialization.JSerializer;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
@@ -39,6 +40,13 @@ final class TimersAndWatches implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration SHORT = Duration.ofMillis(30);
   private static final int OUTSTANDING = 256;
+
+  static final String SERIALIZER =
+      """
+      pekko.actor.serializers.compact = "%s"
+      pekko.actor.serialization-bindings { "%s" = compact }
+      """
+          .formatted(Compact.class.getName(), Stored.class.getName());
 
   sealed interface Stored {}
 
@@ -86,7 +94,7 @@ final class TimersAndWatches implements AutoCloseable {
     }
   }
 
-  private static final class Counting extends Replicated<Long> {
+  static final class Counting extends Replicated<Long> {
     Counting() {
       super("typed");
     }
@@ -147,37 +155,18 @@ final class TimersAndWatches implements AutoCloseable {
   }
 
   private final PrintStream out;
-  private final List<ActorSystem<Void>> systems = new ArrayList<>();
+  private final EmbeddedSystems embedded;
+  private final List<ActorSystem<Void>> systems;
   private final List<ReplicatedRef<Long>> typed = new ArrayList<>();
   private final List<RaftGroup> onBytes = new ArrayList<>();
   private final List<Semaphore> fired = new ArrayList<>();
 
   TimersAndWatches(Path directory, PrintStream out) throws IOException {
     this.out = out;
-    List<Integer> ports = Member.freePorts();
-    for (int i = 0; i < ports.size(); i++) {
-      String config =
-          """
-          include classpath("pekko-raft-application.conf")
-          pekko.actor.provider = remote
-          pekko.actor.serializers.compact = "%s"
-          pekko.actor.serialization-bindings { "%s" = compact }
-          pekko.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
-          pekko-raft.node { id = n%d, data-dir = "%s", members = [%s] }
-          """
-              .formatted(
-                  Compact.class.getName(),
-                  Stored.class.getName(),
-                  ports.get(i),
-                  i,
-                  directory.resolve("n" + i),
-                  Member.listed(ports));
-      systems.add(
-          ActorSystem.create(
-              Behaviors.empty(),
-              "benchmark",
-              ConfigFactory.load(ConfigFactory.parseString(config))));
-      PekkoRaft raft = PekkoRaft.get(systems.getLast());
+    embedded = new EmbeddedSystems(directory, SERIALIZER);
+    systems = embedded.members();
+    for (ActorSystem<Void> system : systems) {
+      PekkoRaft raft = PekkoRaft.get(system);
       fired.add(new Semaphore(0));
       typed.add(raft.start(new Counting()).withTimeout(LIMIT));
       onBytes.add(raft.start("bytes", new OnBytes(fired.getLast())));
@@ -197,11 +186,6 @@ final class TimersAndWatches implements AutoCloseable {
     for (int count : List.of(timers / 10, timers / 10, timers)) {
       manyTimers(ref, count);
     }
-  }
-
-  private static int leaderOf(RaftGroup group) {
-    join(group.whenReady());
-    return Integer.parseInt(String.valueOf(join(group.status()).leader()).substring(1));
   }
 
   private void lateness(ReplicatedRef<Long> ref) {
@@ -280,7 +264,7 @@ final class TimersAndWatches implements AutoCloseable {
               .whenComplete((done, failure) -> places.release())
               .toCompletableFuture());
     }
-    replies.forEach(TimersAndWatches::join);
+    replies.forEach(EmbeddedSystems::join);
   }
 
   private void manyWatchers(ReplicatedRef<Long> ref, ActorSystem<?> system, int count) {
@@ -329,13 +313,8 @@ final class TimersAndWatches implements AutoCloseable {
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
-  private static <T> T join(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
-  }
-
   @Override
   public void close() {
-    systems.forEach(ActorSystem::terminate);
-    systems.forEach(system -> join(system.getWhenTerminated()));
+    embedded.close();
   }
 }
