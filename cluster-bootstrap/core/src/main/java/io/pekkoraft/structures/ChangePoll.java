@@ -32,7 +32,7 @@ final class ChangePoll {
   /** The prefixes of the waiters that the present query does not cover. */
   private final Set<String> uncovered = new LinkedHashSet<>();
 
-  private String client = "";
+  private long client;
   private Prefixes prefixes = Prefixes.NONE;
   private boolean areShortened;
   private long collectedNanos;
@@ -43,6 +43,9 @@ final class ChangePoll {
 
   /** The epoch to which {@link Changes#index} belongs. */
   private volatile long polledEpoch;
+
+  /** The {@linkplain Poller stamp} of the state to which that index belongs. */
+  private volatile long polledStamp;
 
   private volatile boolean hasFailed;
 
@@ -83,8 +86,9 @@ final class ChangePoll {
       if (!isPolling) {
         return;
       }
-      client = client.isEmpty() ? Long.toHexString(time.newBootId()) : client;
-      query = new Query(Query.Kind.CHANGED, prefixes.text(), client, changes.index());
+      client = client == 0 ? time.newBootId() : client;
+      Poller poller = new Poller(client, polledStamp, time.newBootId());
+      query = new Query(Query.Kind.CHANGED, prefixes.text(), poller.text(), changes.index());
     }
     CompletionStage<TypedOutcome<Answer>> asked = ask(query);
     synchronized (this) {
@@ -120,7 +124,7 @@ final class ChangePoll {
         return;
       }
       mayBeHeld = false;
-      end = new Query(Query.Kind.CHANGED, "", client, 0);
+      end = new Query(Query.Kind.CHANGED, "", new Poller(client, 0, 0).text(), 0);
     }
     var unused = ask(end);
   }
@@ -161,11 +165,12 @@ final class ChangePoll {
   private Duration tell(
       Answer answer, long askedInEpoch, List<String> unasked, boolean coversOthers) {
     long changed = answer.numbers().get(0);
-    boolean namesAll = answer.numbers().equals(List.of(changed, HeldPolls.NAMES_ALL));
+    boolean hasStamp = answer.numbers().size() > 1;
     boolean isForgotten = answer.status() == Answer.Status.FORGOTTEN;
     boolean isOtherEpoch = askedInEpoch != polledEpoch || askedInEpoch != structures.epoch();
     polledEpoch = askedInEpoch;
-    if (namesAll && !isOtherEpoch) {
+    polledStamp = hasStamp ? answer.numbers().get(1) : polledStamp;
+    if (hasStamp && !isForgotten && !isOtherEpoch) {
       List<String> names = new ArrayList<>(unasked);
       answer.items().forEach(item -> names.add(item.key()));
       boolean hasWoken = changes.tell(changed, names);
@@ -175,6 +180,6 @@ final class ChangePoll {
     } else if (changed != changes.index() || isForgotten || isOtherEpoch) {
       changes.tellAll(changed);
     }
-    return namesAll || isForgotten ? Duration.ZERO : ChangeFeed.PAUSE;
+    return hasStamp ? Duration.ZERO : ChangeFeed.PAUSE;
   }
 }

@@ -17,9 +17,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * of this is replicated, and only the state machine's thread calls it.
  */
 final class HeldPolls {
-  /** The second number of an answer whose items name all changes that the poll asks for. */
-  static final long NAMES_ALL = 1;
-
   /** A longer name may not fit into an item. */
   private static final int MAX_NAME_LENGTH = StructuresLimits.MAX_NAME_BYTES / 3;
 
@@ -28,12 +25,15 @@ final class HeldPolls {
   private final Changes waiting = new Changes();
 
   /** The held polls by client. They are sorted, so that simulations are deterministic. */
-  private final Map<String, Hold> held = new ConcurrentSkipListMap<>();
+  private final Map<Long, Hold> held = new ConcurrentSkipListMap<>();
 
   /** The latest changes, which bridge the time between two polls of a client. */
   private final Deque<Change> recent = new ArrayDeque<>();
 
   private long forgottenThrough;
+
+  /** See {@link Poller}. It is 0 until the first poll of this state. */
+  private long stamp;
 
   void changed(long index, Set<String> names) {
     names.forEach(name -> recent.add(new Change(index, name)));
@@ -47,28 +47,39 @@ final class HeldPolls {
   void replaced(long changed) {
     recent.clear();
     forgottenThrough = changed;
-    held.values().forEach(hold -> hold.answer.complete(Answer.of(Status.FORGOTTEN, changed)));
+    stamp = 0;
+    held.values().forEach(hold -> hold.answer.complete(forgotten(changed)));
     waiting.tellAll(changed);
   }
 
   /** Answers or holds a query of the kind {@link Query.Kind#CHANGED}. */
   Answer answer(Query poll) {
-    Hold earlier = held.get(poll.after());
+    Answer unheld = Answer.of(Status.DONE, waiting.index());
+    if (poll.after().isEmpty()) {
+      return unheld;
+    }
+    Poller poller = Poller.parse(poll.after());
+    Hold earlier = held.get(poller.client());
     if (earlier != null) {
       earlier.hurry();
     }
     Prefixes prefixes = Prefixes.parse(poll.text());
-    if (!prefixes.all().isEmpty()) {
-      Answer missed = changesAfter(poll.number(), prefixes);
-      if (missed.status() == Status.FORGOTTEN || !missed.items().isEmpty()) {
-        return missed;
-      }
-      RunningQuery running = RunningQuery.current();
-      if (running != null) {
-        new Hold(running, prefixes).begin(poll.after());
-      }
+    if (prefixes.all().isEmpty()) {
+      return unheld;
     }
-    return Answer.of(Status.DONE, waiting.index());
+    stamp = stamp == 0 ? poller.spareStamp() : stamp;
+    Answer missed =
+        poller.knownStamp() == stamp
+            ? changesAfter(poll.number(), prefixes)
+            : forgotten(waiting.index());
+    if (missed.status() == Status.FORGOTTEN || !missed.items().isEmpty()) {
+      return missed;
+    }
+    RunningQuery running = RunningQuery.current();
+    if (running != null) {
+      new Hold(running, prefixes).begin(poller.client());
+    }
+    return unheld;
   }
 
   /** The client takes the index of the answer for complete, so no answer names a running entry. */
@@ -77,6 +88,7 @@ final class HeldPolls {
     private final RunningQuery running;
     private final Prefixes prefixes;
     private final long since = waiting.index();
+    private final long ofState = stamp;
 
     /** No change through this index has the prefixes. It is set at the first one that has. */
     private volatile long lastQuiet = Long.MAX_VALUE;
@@ -86,7 +98,7 @@ final class HeldPolls {
       this.prefixes = prefixes;
     }
 
-    void begin(String client) {
+    void begin(long client) {
       if (!running.answerLater(answer.thenApply(Layout::answer), this::hurry)) {
         return;
       }
@@ -109,7 +121,7 @@ final class HeldPolls {
 
     /** Any thread may call this. */
     void hurry() {
-      answer.complete(naming(quietThrough(), List.of()));
+      answer.complete(naming(quietThrough(), ofState, List.of()));
     }
 
     private long quietThrough() {
@@ -128,12 +140,16 @@ final class HeldPolls {
             .toList();
     boolean isKnown = index >= forgottenThrough && index <= waiting.index();
     return isKnown && names.stream().allMatch(name -> name.length() <= MAX_NAME_LENGTH)
-        ? naming(waiting.index(), names)
-        : Answer.of(Status.FORGOTTEN, waiting.index());
+        ? naming(waiting.index(), stamp, names)
+        : forgotten(waiting.index());
   }
 
-  private static Answer naming(long changed, List<String> names) {
+  private Answer forgotten(long changed) {
+    return Answer.of(Status.FORGOTTEN, changed, stamp);
+  }
+
+  private static Answer naming(long changed, long stamp, List<String> names) {
     List<Item> items = names.stream().map(name -> new Item(name, null, 0)).toList();
-    return new Answer(Status.DONE, List.of(changed, NAMES_ALL), items, "");
+    return new Answer(Status.DONE, List.of(changed, stamp), items, "");
   }
 }

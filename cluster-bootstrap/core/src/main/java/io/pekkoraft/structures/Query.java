@@ -7,7 +7,7 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * @param text a key, a key prefix, or the name of a lock; for {@code CHANGED}, {@link Prefixes}
  * @param after for {@code ENTRIES}, the key after which to begin; for {@code LOCK}, the owner whose
- *     status is requested; for {@code CHANGED}, the client that polls
+ *     status is requested; for {@code CHANGED}, a {@link Poller} or nothing
  * @param number for {@code EVENTS} and {@code CHANGED}, the revision after which to begin; for
  *     {@code LOCK}, the owner's session
  */

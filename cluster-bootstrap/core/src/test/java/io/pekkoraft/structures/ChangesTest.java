@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Test;
 class ChangesTest {
   private static final List<String> LETTERS = List.of("a", "b", "\0", "\n", "\uD83D\uDE00");
 
+  private static final long STAMP = 7;
+  private static final String CLIENT = new Poller(1, STAMP, STAMP).text();
+
   private final Random random = new Random(1);
 
   private List<String> names(int count, int longest) {
@@ -51,7 +54,7 @@ class ChangesTest {
   void any_number_of_prefixes_fits_into_a_query_and_covers_all_waiters() {
     for (int count : List.of(1, 5, 300, 3000)) {
       List<String> awaited = names(count, 600).stream().map(name -> "map/" + name).toList();
-      Query sent = new Query(Query.Kind.CHANGED, Prefixes.covering(awaited).text(), "client", 0);
+      Query sent = new Query(Query.Kind.CHANGED, Prefixes.covering(awaited).text(), CLIENT, 0);
 
       Prefixes received = Prefixes.parse(Layout.query(Layout.query(sent)).text());
 
@@ -69,8 +72,8 @@ class ChangesTest {
     log.put("a/2", "");
     String prefixes = Prefixes.covering(List.of("a/", Changes.lock("lock"))).text();
 
-    Answer missed = log.ask(Query.Kind.CHANGED, prefixes, "client", 1);
-    assertThat(missed.numbers()).containsExactly(4L, HeldPolls.NAMES_ALL);
+    Answer missed = log.ask(Query.Kind.CHANGED, prefixes, CLIENT, 1);
+    assertThat(missed.numbers()).containsExactly(4L, STAMP);
     assertThat(missed.items())
         .extracting(Answer.Item::key)
         .containsExactlyInAnyOrder("a/2", Changes.lock("lock"));
@@ -84,6 +87,8 @@ class ChangesTest {
     log.restart();
     assertThat(status(log, prefixes, 1003)).as("before the snapshot").isEqualTo("FORGOTTEN");
     assertThat(status(log, prefixes, 1004)).isEqualTo("DONE");
+    Answer ofOtherState = log.ask(Query.Kind.CHANGED, prefixes, new Poller(1, 8, 9).text(), 1004);
+    assertThat(ofOtherState).isEqualTo(Answer.of(Answer.Status.FORGOTTEN, 1004L, STAMP));
   }
 
   @Test
@@ -98,6 +103,6 @@ class ChangesTest {
   }
 
   private static String status(Log log, String prefixes, long after) {
-    return log.ask(Query.Kind.CHANGED, prefixes, "client", after).status().name();
+    return log.ask(Query.Kind.CHANGED, prefixes, CLIENT, after).status().name();
   }
 }

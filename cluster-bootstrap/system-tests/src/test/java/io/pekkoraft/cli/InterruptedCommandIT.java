@@ -115,7 +115,7 @@ class InterruptedCommandIT {
   @Command(name = "late")
   public static final class FinishesAnyway extends Subcommand {
     public static void main(String[] arguments) {
-      Launcher.exit(new FinishesAnyway(), arguments);
+      Launcher.exit(FinishesAnyway::new, arguments);
     }
 
     @Override

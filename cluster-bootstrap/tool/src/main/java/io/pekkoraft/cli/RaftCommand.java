@@ -100,7 +100,7 @@ public final class RaftCommand {
       // The server has its own logging and exit codes.
       System.exit(runServer(Arrays.copyOfRange(arguments, 1, arguments.length)));
     } else {
-      Launcher.exit(commandFor(arguments), arguments);
+      Launcher.exit(() -> commandFor(arguments), arguments);
     }
   }
 
@@ -112,7 +112,9 @@ public final class RaftCommand {
     Command raft = RaftCommand.class.getAnnotation(Command.class);
     for (Class<?> subcommand : raft.subcommands()) {
       String name = subcommand.getAnnotation(Command.class).name();
-      if (arguments.length > 0 && arguments[0].equals(name) && subcommand != HelpCommand.class) {
+      if (arguments.length > 0
+          && arguments[0].equals(name)
+          && Subcommand.class.isAssignableFrom(subcommand)) {
         return CommandSpec.create()
             .name(raft.name())
             .addSubcommand(name, new CommandLine(subcommand));

@@ -44,7 +44,7 @@ public final class RunClusterCommand extends Subcommand {
 
   /** The main method of {@code bin/run-cluster}. */
   public static void main(String[] arguments) {
-    Launcher.exit(new RunClusterCommand(), arguments);
+    Launcher.exit(RunClusterCommand::new, arguments);
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +31,7 @@ public final class Launcher {
   private Launcher() {}
 
   /** Runs a command and exits the JVM. Logging is off unless the environment sets a log level. */
-  public static void exit(Object command, String... arguments) {
+  public static void exit(Supplier<?> command, String... arguments) {
     if (System.getenv(LOG_LEVEL) == null) {
       System.setProperty(LOG_LEVEL, "OFF");
     }
@@ -38,7 +39,7 @@ public final class Launcher {
     // The commands need no logger, so SLF4J is not to warn if the class path has none.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     Console console = new Console(System.getenv(), System.in, System.out, System.err);
-    int code = run(command, console, arguments);
+    int code = run(command.get(), console, arguments);
     SignalGuard.reported();
     OpenClients.shutDown();
     System.exit(code);

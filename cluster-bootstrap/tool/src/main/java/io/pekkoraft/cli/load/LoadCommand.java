@@ -58,7 +58,7 @@ public final class LoadCommand extends Subcommand {
 
   /** The main method of {@code bin/load}. */
   public static void main(String[] arguments) {
-    Launcher.exit(new LoadCommand(), arguments);
+    Launcher.exit(LoadCommand::new, arguments);
   }
 
   @Override
