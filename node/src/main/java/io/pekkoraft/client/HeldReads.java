@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * The reads of a {@link RequestQueue} that the state machine keeps waiting for a change. They may
@@ -18,8 +17,8 @@ final class HeldReads {
 
   private record Hold(long endNanos, Runnable hurry) {}
 
-  /** The holds by the answers of their reads, oldest first. */
-  private final Map<CompletableFuture<?>, Hold> holds = new LinkedHashMap<>();
+  /** The holds by the slots of their reads, oldest first. */
+  private final Map<Long, Hold> holds = new LinkedHashMap<>();
 
   /**
    * @param limit how many requests the queue may have at present
@@ -30,7 +29,7 @@ final class HeldReads {
       if (holds.size() >= limit / 4 || read.leftNanos() < 2 * LONGEST_NANOS) {
         return false;
       }
-      holds.put(read.answer, new Hold(nowNanos + LONGEST_NANOS, hurry));
+      holds.put(read.slot, new Hold(nowNanos + LONGEST_NANOS, hurry));
     }
     var unused =
         read.answer.thenRun(() -> {
@@ -41,11 +40,11 @@ final class HeldReads {
   }
 
   private synchronized void remove(QueuedRequest<?> read) {
-    holds.remove(read.answer);
+    holds.remove(read.slot);
   }
 
   synchronized boolean has(QueuedRequest<?> request) {
-    return holds.containsKey(request.answer);
+    return holds.containsKey(request.slot);
   }
 
   /** Returns when the oldest hold ends, or {@link Long#MAX_VALUE} if there is none. */
