@@ -43,6 +43,9 @@ final class SalesDatabase implements AutoCloseable {
   void run(String sql) {
     try (Connection connection = pool.getConnection();
         Statement statement = connection.createStatement()) {
+      // The first timeout starts a thread of PostgreSQL's driver, which no simulated process may
+      // do.
+      statement.setQueryTimeout(60);
       statement.execute(sql);
     } catch (SQLException failure) {
       throw new IllegalStateException(failure);
