@@ -43,7 +43,7 @@ final class Waiters implements AutoCloseable {
   private static final int TURNS = 5;
   private static final String VALUE = "v".repeat(256);
 
-  private record Process(
+  private record Place(
       ActorSystem<Void> system, RaftStructures structures, ReplicatedRef<Long> counter) {
     RaftMap<String> map(String name) {
       return structures.map(name, Codec.text());
@@ -52,9 +52,9 @@ final class Waiters implements AutoCloseable {
 
   private final PrintStream out;
   private final EmbeddedSystems systems;
-  private final List<Process> members = new ArrayList<>();
+  private final List<Place> members = new ArrayList<>();
   private final List<RaftGroup> shared = new ArrayList<>();
-  private final Process client;
+  private final Place client;
 
   Waiters(Path directory, PrintStream out) throws IOException {
     this.out = out;
@@ -64,14 +64,14 @@ final class Waiters implements AutoCloseable {
       Structures state = new Structures();
       shared.add(raft.start("shared", state));
       members.add(
-          new Process(
+          new Place(
               system,
               RaftStructures.of(system, shared.getLast(), state, LIMIT),
               raft.start(new Counting())));
     }
     ActorSystem<Void> system = systems.startClient();
     client =
-        new Process(
+        new Place(
             system,
             RaftStructures.of(system, DistantGroup.find(system, "shared"), LIMIT),
             PekkoRaft.get(system).connect(new Counting()));
@@ -102,8 +102,8 @@ final class Waiters implements AutoCloseable {
   }
 
   /** Prints the medians of the turns, which follow as many turns to warm up. */
-  private void row(String name, int leader, ToDoubleFunction<Process> measure) {
-    List<Process> places =
+  private void row(String name, int leader, ToDoubleFunction<Place> measure) {
+    List<Place> places =
         List.of(members.get(leader), members.get((leader + 1) % members.size()), client);
     double[][] results = new double[places.size()][TURNS];
     for (int turn = 0; turn < 2 * TURNS; turn++) {
@@ -116,7 +116,7 @@ final class Waiters implements AutoCloseable {
         name, Turns.median(results[0]), Turns.median(results[1]), Turns.median(results[2]));
   }
 
-  private static double heard(Process at, Source<?, ?> watch, Supplier<CompletionStage<?>> write) {
+  private static double heard(Place at, Source<?, ?> watch, Supplier<CompletionStage<?>> write) {
     Semaphore heard = new Semaphore(0);
     SharedKillSwitch end = start(at, List.of(watch), heard);
     double rate =
@@ -140,7 +140,7 @@ final class Waiters implements AutoCloseable {
         64, () -> answer(map.put("busy-" + ThreadLocalRandom.current().nextInt(1000), VALUE)));
   }
 
-  private static double putsBeside(Process at, int watches, RaftMap<String> map) {
+  private static double putsBeside(Place at, int watches, RaftMap<String> map) {
     List<? extends Source<?, ?>> idle =
         IntStream.range(0, watches).mapToObj(i -> at.map("watched").watch("idle-" + i)).toList();
     SharedKillSwitch end = start(at, idle, new Semaphore(0));
@@ -151,7 +151,7 @@ final class Waiters implements AutoCloseable {
 
   /** Starts the watches, and waits for the first element of each. */
   private static SharedKillSwitch start(
-      Process at, List<? extends Source<?, ?>> watches, Semaphore heard) {
+      Place at, List<? extends Source<?, ?>> watches, Semaphore heard) {
     SharedKillSwitch end = KillSwitches.shared("watches");
     for (Source<?, ?> watch : watches) {
       var unused = watch.via(end.flow()).runForeach(any -> heard.release(), at.system);

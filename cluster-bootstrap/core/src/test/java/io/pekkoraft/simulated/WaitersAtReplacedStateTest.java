@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The state under the waiters of b is replaced. Process a has too little room to hold a poll. */
+/** The state under the waiters of b is replaced. Handles a has too little room to hold a poll. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class WaitersAtReplacedStateTest {
@@ -50,9 +50,9 @@ final class WaitersAtReplacedStateTest {
   /**
    * @param structures those of the member, those that poll the member, and those of a remote client
    */
-  private record Process(RaftMember member, RaftMember filler, List<RaftStructures> structures) {}
+  private record Handles(RaftMember member, RaftMember filler, List<RaftStructures> structures) {}
 
-  private final Map<String, Process> processes = new HashMap<>();
+  private final Map<String, Handles> processes = new HashMap<>();
 
   @AutoClose
   private final ApplicationCluster cluster =
@@ -68,7 +68,7 @@ final class WaitersAtReplacedStateTest {
     DistantGroup remote = DistantGroup.at(system, "shared", "pekko://application@c:2551");
     processes.put(
         member.identity().node().value(),
-        new Process(
+        new Handles(
             member,
             PekkoRaft.get(system).start("filler", new Structures()),
             List.of(
@@ -189,7 +189,7 @@ final class WaitersAtReplacedStateTest {
     return all;
   }
 
-  private Process process(String name) {
+  private Handles process(String name) {
     return Objects.requireNonNull(processes.get(name));
   }
 
