@@ -16,9 +16,6 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.module.scala.JsonScalaEnumeration;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.testkit.compatibility.Releases.Cbor;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -259,20 +256,7 @@ class HiddenShapesTest {
       Chain chain)
       implements Cbor {}
 
-  private static final Everything EVERYTHING =
+  static final Everything EVERYTHING =
       new Everything(
           null, null, null, null, null, null, VAGUE, new Chain(Shop1.Way.CASH, List.of()));
-
-  @Test
-  void a_file_of_release_0_6_0_only_lacks_what_that_release_did_not_see() throws IOException {
-    String released = Files.readString(Path.of("src/test/resources/hidden-shapes-0.6.0.txt"));
-
-    BuildVerdict unchanged = check(released, EVERYTHING);
-
-    assertThat(unchanged.findings()).isEmpty();
-    assertThat(unchanged.additions()).containsExactly("the present types");
-    assertThat(unchanged.text()).isEqualTo(check(null, EVERYTHING).text());
-    assertThat(names(check(released.replaceAll(" +CARD: constant\\R", ""), EVERYTHING)))
-        .contains("Way.CARD", "Vague.payload");
-  }
 }
