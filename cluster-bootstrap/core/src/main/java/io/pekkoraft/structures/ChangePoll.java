@@ -82,7 +82,7 @@ final class ChangePoll {
     Query query;
     synchronized (this) {
       updatePrefixes();
-      isPolling = !prefixes.all().isEmpty();
+      isPolling = changes.isAwaited() && !prefixes.all().isEmpty();
       if (!isPolling) {
         return;
       }
