@@ -95,6 +95,8 @@ class WireTest {
   private static final List<String> SHORTENED =
       List.of(
           "client view-in-epoch",
+          "member append-refusal",
+          "member append-reply",
           "member heartbeat",
           "member heartbeat-in-transfer",
           "member heartbeat-with-results",
