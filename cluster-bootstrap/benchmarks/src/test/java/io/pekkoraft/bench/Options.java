@@ -117,7 +117,7 @@ final class Options {
       case "--keys" -> measure(Large.KEYS, number(name, value, 10, Integer.MAX_VALUE));
       case "--tenfold" -> measure(Large.TENFOLD, number(name, value, 100, 100_000));
       case "--timers" -> measure(Large.TIMERS, number(name, value, 1000, 100_000));
-      case "--waiters" -> measure(Large.WAITERS, number(name, value, 1, 100_000));
+      case "--waiters" -> measure(Large.WAITERS, number(name, value, 1, 5_000));
       case "--jgroups" -> measure(Large.JGROUPS, number(name, value, 1, 1000));
       case "--postgresql" -> measure(Large.POSTGRESQL, number(name, value, 1, 1000));
       case "--postgresql-unsharded" ->

@@ -155,8 +155,8 @@ final class Waiters implements AutoCloseable {
     SharedKillSwitch end = KillSwitches.shared("watches");
     for (Source<?, ?> watch : watches) {
       var unused = watch.via(end.flow()).runForeach(any -> heard.release(), at.system);
-      heard.acquireUninterruptibly();
     }
+    heard.acquireUninterruptibly(watches.size());
     return end;
   }
 
