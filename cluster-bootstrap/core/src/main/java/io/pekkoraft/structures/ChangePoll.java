@@ -7,6 +7,7 @@ import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -113,7 +114,7 @@ final class ChangePoll {
 
   private void setPrefixes(Collection<String> awaited) {
     prefixes = Prefixes.covering(awaited);
-    areShortened |= !Set.copyOf(prefixes.all()).containsAll(awaited);
+    areShortened |= !new HashSet<>(prefixes.all()).containsAll(awaited);
   }
 
   /** Has the leader answer the held query, so that the next one can cover the new waiters. */
