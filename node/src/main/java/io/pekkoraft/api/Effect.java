@@ -8,7 +8,8 @@ import io.pekkoraft.annotation.StableApi;
  * out.
  *
  * @param index the log index of the command that requested the effect
- * @param number the effect's position among those requested at that log index, starting at 0
+ * @param number the effect's position among those requested at that log index, starting at 0. If
+ *     commands of a replicated state share the index, their numbers have gaps
  * @param content a copy of the bytes given to {@link CommandContext#effect}
  * @param origin a hash of the {@linkplain RaftClient#epoch epoch} and the term in which the effect
  *     was requested, or 0 if at that time some member was not yet known to support epochs

@@ -8,8 +8,9 @@ import java.util.HexFormat;
  * it may still be the leader.
  *
  * @param index the index of the entry at which it stopped
- * @param chainHash the chain hash of that entry, which is a hash of the log up to that entry.
- *     {@link RaftGroup#skip} needs both the index and this hash
+ * @param chainHash the chain hash of that entry, which is a hash of the log up to that entry. If
+ *     several commands share the entry, the hash also names the one that failed. {@link
+ *     RaftGroup#skip} needs both the index and this hash
  * @param cause what the state machine threw at that entry, or what the member is waiting for
  * @param remedy what the operator should do
  */

@@ -17,6 +17,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the defaults of the typed API to any {@link RaftClient}: each command goes through a
@@ -59,8 +60,29 @@ public final class PatientClient {
     return client;
   }
 
-  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return request(
+  /**
+   * Counts a further pending request, which the caller must {@link #release}.
+   *
+   * @return why the request is refused, or null if it is counted
+   */
+  public @Nullable Outcome admit() {
+    if (closed) {
+      return Refusals.HANDLE_CLOSED;
+    }
+    if (outstanding.get() >= maxRequests) {
+      return new Outcome.Overloaded(RETRY_AFTER);
+    }
+    outstanding.incrementAndGet();
+    return null;
+  }
+
+  public void release() {
+    outstanding.decrementAndGet();
+  }
+
+  /** Proposes a command, or several that share an entry, which {@link #admit} has counted. */
+  public CompletionStage<Outcome> proposeAdmitted(byte[] command, Duration timeout) {
+    return admitted(
         ResultType.COMMAND,
         timeout,
         left ->
@@ -152,19 +174,19 @@ public final class PatientClient {
 
   private <R> CompletionStage<R> request(
       ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
-    if (closed) {
-      return CompletableFuture.completedFuture(type.failed(Refusals.HANDLE_CLOSED));
-    }
-    if (outstanding.get() >= maxRequests) {
-      return CompletableFuture.completedFuture(type.failed(new Outcome.Overloaded(RETRY_AFTER)));
-    }
+    Outcome refusal = admit();
+    return refusal == null
+        ? admitted(type, timeout, attempt).whenComplete((result, failure) -> release())
+        : CompletableFuture.completedFuture(type.failed(refusal));
+  }
+
+  private <R> CompletionStage<R> admitted(
+      ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
     Duration bounded = RequestQueue.bounded(timeout);
     long endNanos = scheduler.monotonicNanos() + bounded.toNanos();
-    CompletionStage<R> first = attempt.apply(bounded);
-    outstanding.incrementAndGet();
-    return first
-        .thenCompose(result -> awaitLeader(type, result, endNanos, attempt))
-        .whenComplete((result, failure) -> outstanding.decrementAndGet());
+    return attempt
+        .apply(bounded)
+        .thenCompose(result -> awaitLeader(type, result, endNanos, attempt));
   }
 
   /**

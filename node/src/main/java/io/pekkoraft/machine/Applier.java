@@ -211,7 +211,11 @@ public final class Applier {
           continue;
         }
       }
-      boolean isSkipped = !skipped.isEmpty() && skipped.contains(entry.index());
+      Set<Integer> skippedParts =
+          !skipped.isEmpty() && skipped.contains(entry.index())
+              ? SkippedEntry.partsIn(entries, entry)
+              : Set.of();
+      boolean isSkipped = skippedParts.contains(SkippedEntry.WHOLE);
       byte[] result = NOTHING;
       Outcome ofSession = null;
       boolean isSession = entry.kind() == LogEntry.Kind.SESSION && !entry.lacksPayload();
@@ -219,14 +223,15 @@ public final class Applier {
         try {
           own.limits().beginEntry(entry.index() == fullTableIndex);
           if (isSession) {
-            ofSession = own.apply(entry, isSkipped, machine);
+            ofSession = own.apply(entry, skippedParts, machine);
             result = ofSession instanceof Outcome.Committed done ? done.result() : NOTHING;
           } else {
             result = own.applyCommand(entry, machine);
           }
         } catch (Throwable e) {
           stopped = "the state machine failed at this entry, " + entry.index() + ": " + e;
-          failure = new NodeCommand.StateMachineFailed(entry.index(), explainApply(entry, e));
+          failure =
+              new NodeCommand.StateMachineFailed(entry.index(), own.part(), explainApply(entry, e));
         }
       }
       boolean isSettled = entry.index() < firstSkipped || entry.index() >= lastSkip;

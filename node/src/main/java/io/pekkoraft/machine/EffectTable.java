@@ -90,13 +90,14 @@ final class EffectTable {
     }
   }
 
-  void add(long index, byte[] content, long origin, TableLimits limits) {
+  void add(long index, int firstNumber, byte[] content, long origin, TableLimits limits) {
     if (waiting.size() >= MAX_EFFECTS || bytes + content.length > MAX_BYTES) {
       limits.reached(
           "%d effects with %d bytes wait to be carried out: there is no room for another of %d"
               .formatted(waiting.size(), bytes, content.length));
     }
-    put(new Effect(index, index == newestIndex ? newestNumber + 1 : 0, content, origin));
+    int next = index == newestIndex ? newestNumber + 1 : 0;
+    put(new Effect(index, Math.max(firstNumber, next), content, origin));
   }
 
   /**

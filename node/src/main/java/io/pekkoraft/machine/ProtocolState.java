@@ -3,6 +3,7 @@ package io.pekkoraft.machine;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +15,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,12 @@ public final class ProtocolState {
 
   private static final long MIN_TICK_INTERVAL_NANOS = 1_000_000_000;
 
+  /**
+   * Each command of a shared entry numbers its effects from its position times this, so that the
+   * skip of one command gives its ids to no other.
+   */
+  private static final int EFFECTS_PER_PART = 1_000_000;
+
   private final SessionTable sessions;
   private final TimerTable timers;
   private final EffectTable effects;
@@ -45,6 +53,7 @@ public final class ProtocolState {
   private long logTimeNanos;
   private int machineVersion;
   private NamedEpoch named;
+  private int part = SkippedEntry.WHOLE;
 
   /** Only {@code STOP} is replicated. The others record whether the state machine has asked. */
   private UnreadableCommands unreadable = UnreadableCommands.IRRELEVANT;
@@ -121,6 +130,11 @@ public final class ProtocolState {
     return !effects.isEmpty() || (!named.exists() && sessions.hasRefused());
   }
 
+  /** Returns the {@linkplain SkippedEntry part} of its entry that has last been applied. */
+  int part() {
+    return part;
+  }
+
   UnreadableCommands unreadableCommands() {
     return unreadable;
   }
@@ -155,6 +169,7 @@ public final class ProtocolState {
 
   /** Applies a plain command, which has no session or timestamp, and returns its result. */
   byte[] applyCommand(LogEntry entry, MachineAdapter machine) {
+    part = SkippedEntry.WHOLE;
     Call call = new Call(machine, entry, false);
     byte[] result = machine.apply(call, entry);
     call.isOver = true;
@@ -165,13 +180,19 @@ public final class ProtocolState {
    * Applies an entry of the kind {@code SESSION}. Exceptions from the state machine propagate, and
    * leave this object invalid.
    *
-   * @param isSkipped if true, the state machine receives no callbacks for this entry
+   * @param skipped the {@linkplain SkippedEntry parts} for which the state machine is not called
    * @return the answer to the caller
    */
-  public Outcome apply(LogEntry entry, boolean isSkipped, MachineAdapter machine) {
+  public Outcome apply(LogEntry entry, Set<Integer> skipped, MachineAdapter machine) {
+    part = SkippedEntry.WHOLE;
     SessionEntry asked = SessionEntry.ofPayload(entry.payload());
     boolean hasTimestamp = asked.logTimeNanos() != SessionEntry.UNKNOWN;
-    Call call = new Call(isSkipped ? null : machine, entry, hasTimestamp);
+    Call call =
+        new Call(skipped.contains(SkippedEntry.WHOLE) ? null : machine, entry, hasTimestamp);
+    if (asked.isShared()) {
+      call.skippedParts = skipped;
+      part = SkippedEntry.TIMERS;
+    }
     if (asked.request() instanceof SessionRequest.TimeOfDay(long lowest, long highest)) {
       agenda.time().bound(entry.term(), lowest, highest); // before the timers read the time
     }
@@ -180,8 +201,9 @@ public final class ProtocolState {
       logTimeNanos = Math.max(logTimeNanos, asked.logTimeNanos());
       timers.begin(logTimeNanos);
       agenda.advance(beforeNanos, logTimeNanos);
-      expireDue(call);
+      expireDue(skipped.contains(SkippedEntry.TIMERS) ? new Call(null, entry, true) : call);
     }
+    part = SkippedEntry.WHOLE;
     Outcome outcome = apply(asked.request(), call, machine.varyingResults());
     call.isOver = true;
     return outcome;
@@ -241,12 +263,15 @@ public final class ProtocolState {
   }
 
   /** The context for all calls to the state machine during one entry. */
-  private final class Call implements AgendaContext, SessionTable.Calls {
+  private final class Call implements AgendaContext, SharedContext, SessionTable.Calls {
     private final @Nullable MachineAdapter machine;
     private final LogEntry entry;
     private final boolean hasTimestamp;
     private long session;
     private boolean isOver;
+
+    /** Null unless the entry is shared. */
+    private @Nullable Set<Integer> skippedParts;
 
     /**
      * @param machine null if the entry is skipped
@@ -293,6 +318,17 @@ public final class ProtocolState {
       if (machine != null) {
         machine.timer(this, name);
       }
+    }
+
+    @Override
+    public boolean isShared() {
+      return skippedParts != null;
+    }
+
+    @Override
+    public boolean begin(int position) {
+      part = position;
+      return skippedParts == null || skippedParts.isEmpty() || !skippedParts.contains(position);
     }
 
     @Override
@@ -343,7 +379,7 @@ public final class ProtocolState {
     @Override
     public void effect(byte[] content) {
       checkIsValid();
-      effects.add(entry.index(), content.clone(), named.origin(entry.term()), limits);
+      effects.add(entry.index(), 0, content.clone(), named.origin(entry.term()), limits);
     }
 
     @Override
@@ -374,13 +410,14 @@ public final class ProtocolState {
     @Override
     public void change(String commandClass, List<AgendaChange> changes) {
       long origin = named.origin(entry.term());
+      int firstNumber = Math.max(0, part) * EFFECTS_PER_PART;
       agenda.change(
           commandClass,
           changes,
           logTimeNanos,
           hasTimestamp,
           effects,
-          effect -> effects.add(entry.index(), effect, origin, agenda.noLimits()));
+          effect -> effects.add(entry.index(), firstNumber, effect, origin, agenda.noLimits()));
     }
 
     private void checkIsValid() {

@@ -31,7 +31,10 @@ public enum Feature {
   STOP_AT_UNREADABLE(10),
 
   /** Heartbeats and their replies carry running hashes of all results. */
-  RUNNING_RESULTS(11);
+  RUNNING_RESULTS(11),
+
+  /** Log entries in which the leader has marked {@link io.pekkoraft.layout.SharedCommands}. */
+  SHARED_ENTRIES(12);
 
   /** The bits of all features of this version, in the form of {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

@@ -3,6 +3,7 @@ package io.pekkoraft.message;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
@@ -302,8 +303,13 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * The state machine threw, so the member cannot apply further entries.
    *
    * @param index the entry at which it threw
+   * @param part the {@linkplain SkippedEntry part} of that entry
    */
-  record StateMachineFailed(long index, Throwable cause) implements NodeCommand {
+  record StateMachineFailed(long index, int part, Throwable cause) implements NodeCommand {
+    public StateMachineFailed(long index, Throwable cause) {
+      this(index, SkippedEntry.WHOLE, cause);
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.onStateMachineFailed(this);

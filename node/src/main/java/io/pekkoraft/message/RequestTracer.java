@@ -24,6 +24,11 @@ public interface RequestTracer {
     CONFIRM
   }
 
+  /** Returns whether a request of the calling thread may get a trace. */
+  default boolean isTraced() {
+    return false;
+  }
+
   /** Starts a trace for a request made by the calling thread. */
   default RequestTrace asked(Part part) {
     return RequestTrace.NONE;

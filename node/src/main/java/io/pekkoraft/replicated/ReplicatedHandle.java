@@ -30,6 +30,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   private final CommandWriter commands;
   private final SerializedValues values;
   private final PatientClient client;
+  private final CommandSender sender;
   private final Watches watches;
   private final ClientScheduler scheduler;
 
@@ -47,6 +48,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
       CommandWriter commands,
       SerializedValues values,
       PatientClient client,
+      CommandSender sender,
       Watches watches,
       ClientScheduler scheduler,
       AtomicInteger seenVersion,
@@ -57,6 +59,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
     this.commands = commands;
     this.values = values;
     this.client = client;
+    this.sender = sender;
     this.watches = watches;
     this.scheduler = scheduler;
     this.leastVersion = leastVersion;
@@ -67,12 +70,12 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
 
   @Override
   public <R> CompletionStage<R> ask(Command<R> command) {
-    return propose(command, client::propose);
+    return propose(command, (bytes, left) -> sender.send(command.getClass(), bytes, left));
   }
 
   @Override
   public CompletionStage<S> ask(Object command) {
-    return propose(command, client::propose);
+    return propose(command, (bytes, left) -> sender.send(command.getClass(), bytes, left));
   }
 
   @Override
@@ -307,7 +310,17 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
 
   private ReplicatedHandle<S> view(int version, Duration limit) {
     return new ReplicatedHandle<>(
-        name, commands, values, client, watches, scheduler, seenVersion, version, limit, errors);
+        name,
+        commands,
+        values,
+        client,
+        sender,
+        watches,
+        scheduler,
+        seenVersion,
+        version,
+        limit,
+        errors);
   }
 
   @Override
@@ -327,6 +340,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
 
   @Override
   public void close() {
+    sender.flush();
     client.close();
     watches.close();
   }

@@ -8,6 +8,7 @@ import io.pekkoraft.callback.ApplicationErrors;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.PatientClient;
 import io.pekkoraft.machine.AgendaChange;
+import io.pekkoraft.observe.RequestTracers;
 import io.pekkoraft.time.RequestTimeout;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,6 +49,7 @@ public final class ReplicatedInternals {
         new CommandWriter(definition.handlers(), values),
         values,
         patient,
+        new CommandSender(patient, scheduler, RequestTracers.of(system, definition.name(), "")),
         new Watches(patient, scheduler),
         scheduler,
         new AtomicInteger(1),
@@ -160,10 +162,24 @@ public final class ReplicatedInternals {
     return definition.handlers().queryTypes();
   }
 
-  /** Returns a function that deserializes what a handle sends as a command. */
+  /** Returns the result of each command in an entry's result, which are several if it is shared. */
+  public static List<byte[]> resultsIn(byte[] result) {
+    List<byte[]> shared = SharedLayout.repliesIn(result);
+    return shared.isEmpty() ? List.of(result) : shared;
+  }
+
+  /**
+   * Returns a function that deserializes what a handle sends as a command. It makes a list of
+   * commands that share an entry.
+   */
   public static Function<byte[], Object> commandReader(ActorSystem<?> system) {
     SerializedValues values = new SerializedValues(system);
-    return bytes -> values.read("the command", RequestLayout.valueOfCommand(bytes));
+    Function<byte[], Object> one =
+        bytes -> values.read("the command", RequestLayout.valueOfCommand(bytes));
+    return bytes -> {
+      List<byte[]> shared = SharedLayout.commandsIn(bytes);
+      return shared.isEmpty() ? one.apply(bytes) : shared.stream().map(one).toList();
+    };
   }
 
   /** Returns a function that serializes commands as a handle does. */

@@ -12,6 +12,7 @@ import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.ComparedByValue;
 import io.pekkoraft.machine.LeavesArraysAlone;
 import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.machine.SharedContext;
 import io.pekkoraft.machine.UnreadableCommandException;
 import io.pekkoraft.machine.UsesAgenda;
 import io.pekkoraft.machine.VaryingResults;
@@ -237,6 +238,28 @@ final class ReplicatedMachine<S>
 
   @Override
   public byte[] apply(CommandContext context, byte[] bytes) {
+    if (context instanceof SharedContext entry && entry.isShared()) {
+      List<byte[]> commands = SharedLayout.commandsIn(bytes);
+      if (!commands.isEmpty()) {
+        return SharedEntry.apply(entry, commands, one -> applyPart(entry, one), () -> skip(entry));
+      }
+    }
+    return applyCommand(context, bytes);
+  }
+
+  private byte[] applyPart(CommandContext entry, byte[] command) {
+    byte[] reply = applyCommand(entry, command);
+    digests.endPart();
+    return reply;
+  }
+
+  /** Takes the command's token, so that no later command of the entry gets it. */
+  private byte[] skip(CommandContext entry) {
+    var unused = contextOf(entry);
+    return ReplyLayout.refused("the command is skipped on all members, at entry " + entry.index());
+  }
+
+  private byte[] applyCommand(CommandContext context, byte[] bytes) {
     int needed = RequestLayout.versionOf(bytes);
     if (!isInUse && needed < 1 && !RequestLayout.isProbe(bytes)) {
       throw new IllegalStateException(

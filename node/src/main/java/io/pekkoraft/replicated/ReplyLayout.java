@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The bytes of replies; see "Replicated state" in {@code docs/internals/format.md}. */
@@ -132,8 +133,8 @@ final class ReplyLayout {
       return new String(reply, 1, endOfText(reply) - 1, UTF_8);
     }
     return is(NOT_KEPT, reply)
-        ? "the member had no room to keep its reply for a repeated request; use smaller replies,"
-            + " or remember keys for a shorter time"
+        ? "the member had no room to keep its reply; use smaller replies, or remember keys for a"
+            + " shorter time"
         : "the group runs a state machine of the byte API, and not this definition";
   }
 
@@ -147,6 +148,10 @@ final class ReplyLayout {
   static long digest(byte[] reply) {
     if (is(NOT_KEPT, reply)) {
       return ByteBuffer.wrap(reply).getLong(1);
+    }
+    List<byte[]> shared = SharedLayout.repliesIn(reply);
+    if (!shared.isEmpty()) {
+      return shared.stream().mapToLong(ReplyLayout::digest).reduce(0, (sum, one) -> 31 * sum + one);
     }
     if (isWithheld(reply)) {
       return HexFormat.fromHexDigitsToLong(new String(reply, reply.length - DIGITS, DIGITS, UTF_8));

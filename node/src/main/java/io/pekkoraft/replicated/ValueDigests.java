@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.AgendaChange;
 import io.pekkoraft.machine.ChangedByReaderException;
 import io.pekkoraft.machine.ComparedByValue;
@@ -27,6 +28,9 @@ final class ValueDigests implements ComparedByValue {
   private final long emptyParts;
   private @Nullable Object reply;
   private long requests;
+
+  /** What the digest of a reply in this entry has thrown. */
+  private @Nullable Throwable failure;
 
   /**
    * @param state supplies the present state, which is the empty one now
@@ -66,17 +70,33 @@ final class ValueDigests implements ComparedByValue {
     return (31L * name.hashCode() + time.toSeconds()) * 1_000_000_007 + time.toNanosPart();
   }
 
+  /** Counts the reply of a shared entry's command now, because the next one may change it. */
+  void endPart() {
+    UserCode.run(() -> requests = 31 * digestSoFar(), thrown -> failure = thrown);
+    reply = null;
+  }
+
+  private long digestSoFar() {
+    return requests + (reply == null ? 0 : ofReply(reply));
+  }
+
   @Override
   public long takeReplyDigest() {
-    long digest = requests + (reply == null ? 0 : ofReply(reply));
-    forgetEntry();
-    return digest;
+    try {
+      if (failure != null) {
+        throw new IllegalStateException("a reply has no digest", failure);
+      }
+      return digestSoFar();
+    } finally {
+      forgetEntry();
+    }
   }
 
   /** Also called after an entry has failed halfway, so that its parts count for no other entry. */
   void forgetEntry() {
     reply = null;
     requests = 0;
+    failure = null;
   }
 
   private long ofReply(Object value) {

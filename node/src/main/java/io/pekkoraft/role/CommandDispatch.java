@@ -124,7 +124,7 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
           "the state machine failed at entry " + failed.index() + ": " + failed.cause(),
           failed.cause());
     }
-    subsystems.applying.threw(failed.index(), failed.cause());
+    subsystems.applying.threw(failed.index(), failed.part(), failed.cause());
     return role;
   }
 

@@ -3,6 +3,7 @@ package io.pekkoraft.role;
 import io.pekkoraft.layout.ConfigurationEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.identity.PeerCheck;
@@ -90,7 +91,9 @@ final class LeaderParts {
             clock,
             firstIndex);
     admission = new CommandAdmission(node, applying, subsystems.compaction.budget(), replication);
-    logTime = new LogClock(node::monotonicNanos, firstIndex);
+    logTime =
+        new LogClock(
+            node::monotonicNanos, firstIndex, () -> node.isUnderstoodByAll(Feature.SHARED_ENTRIES));
     timed = new TimedCommand(node, applying, replication);
 
     leadership =

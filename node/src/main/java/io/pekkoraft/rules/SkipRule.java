@@ -46,7 +46,8 @@ public final class SkipRule {
           .formatted(index, log.firstIndex());
     }
     LogEntry entry = log.entry(index);
-    if (entry.hash() != skip.chainHash()) {
+    int part = skip.partOf(entry);
+    if (SkippedEntry.hashOfPart(entry.hash(), part) != skip.chainHash()) {
       return "entry %d has another chain hash; take the index and the hash from the status of a member that cannot apply the entry"
           .formatted(index);
     }
@@ -61,7 +62,9 @@ public final class SkipRule {
           .formatted(index, raise.version());
     }
     for (LogEntry earlier : log.skips()) {
-      if (SkippedEntry.ofPayload(earlier.payload()).index() == index) {
+      SkippedEntry done = SkippedEntry.ofPayload(earlier.payload());
+      if (done.index() == index
+          && (done.equals(skip) || done.partOf(entry) == SkippedEntry.WHOLE)) {
         return "entry %d is skipped already, by entry %d".formatted(index, earlier.index());
       }
     }

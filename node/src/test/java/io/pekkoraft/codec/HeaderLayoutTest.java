@@ -70,8 +70,8 @@ class HeaderLayoutTest {
   void the_bits_of_the_retired_features_are_sent_whatever_is_switched_off() {
     List<String> retired = List.of("fetched-snapshots", "epochs", "file-lists", "key-limit");
 
-    assertThat(sentBits(Feature.ALL)).isEqualTo(0b1110_1101_1110);
-    assertThat(sentBits(Feature.allBut(retired))).isEqualTo(0b1110_1101_1110);
+    assertThat(sentBits(Feature.ALL)).isEqualTo(0b1_1110_1101_1110);
+    assertThat(sentBits(Feature.allBut(retired))).isEqualTo(0b1_1110_1101_1110);
     assertThat(sentBits(0)).isEqualTo(0b100_1110);
   }
 }

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Fixes the bytes of operation 13, and of version 9 of the protocol state. */
@@ -58,7 +59,7 @@ class AgendaFormatTest {
   private void apply(ProtocolState state, SessionRequest request, long logTimeNanos) {
     byte[] payload = SessionEntry.toPayload(request.toBytes(), logTimeNanos);
     var unused =
-        state.apply(LogEntry.following(0, 1, 1, LogEntry.Kind.SESSION, payload), false, machine);
+        state.apply(LogEntry.following(0, 1, 1, LogEntry.Kind.SESSION, payload), Set.of(), machine);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -101,7 +103,7 @@ class CommandContextTest {
   private Outcome ask(long second, SessionRequest request, boolean isSkipped) {
     byte[] payload = SessionEntry.toPayload(request.toBytes(), second * SECOND);
     LogEntry entry = LogEntry.following(0, ++index, TERM, LogEntry.Kind.SESSION, payload);
-    return state.apply(entry, isSkipped, machine);
+    return state.apply(entry, isSkipped ? Set.of(SkippedEntry.WHOLE) : Set.of(), machine);
   }
 
   private void command(long second, String command) {

@@ -12,6 +12,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests the ids of effects in a log that spans several epochs. */
@@ -33,7 +34,7 @@ class EffectIdTest {
   private void append(SessionRequest request) {
     byte[] payload = SessionEntry.toPayload(request.toBytes(), 1);
     state.apply(
-        LogEntry.following(0, ++index, term, LogEntry.Kind.SESSION, payload), false, mailer);
+        LogEntry.following(0, ++index, term, LogEntry.Kind.SESSION, payload), Set.of(), mailer);
   }
 
   private void mail() {

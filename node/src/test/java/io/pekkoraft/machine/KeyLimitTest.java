@@ -8,6 +8,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.KeyRoom;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +51,7 @@ class KeyLimitTest {
   private Outcome ask(SessionRequest request, boolean isSkipped) {
     byte[] payload = SessionEntry.toPayload(request.toBytes(), now);
     LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
-    return state.apply(entry, isSkipped, machine);
+    return state.apply(entry, isSkipped ? Set.of(SkippedEntry.WHOLE) : Set.of(), machine);
   }
 
   private Outcome ask(SessionRequest request) {

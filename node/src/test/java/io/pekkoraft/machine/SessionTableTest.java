@@ -8,6 +8,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import java.io.ByteArrayInputStream;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +40,8 @@ class SessionTableTest {
   private Outcome ask(SessionRequest request, boolean isSkipped) {
     byte[] payload = SessionEntry.toPayload(request.toBytes(), second * SECOND);
     LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
-    return table.apply(entry, isSkipped, machine(this::apply));
+    return table.apply(
+        entry, isSkipped ? Set.of(SkippedEntry.WHOLE) : Set.of(), machine(this::apply));
   }
 
   private static MachineAdapter machine(Function<LogEntry, byte[]> apply) {
@@ -214,7 +217,7 @@ class SessionTableTest {
         last[0] = new SessionRequest.Command(session, number, 1, new byte[0]);
         byte[] payload = SessionEntry.toPayload(last[0].toBytes(), 0);
         LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
-        outcome = table.apply(entry, false, machine(command -> new byte[1 << 20]));
+        outcome = table.apply(entry, Set.of(), machine(command -> new byte[1 << 20]));
         assertThat(number).isLessThanOrEqualTo(5);
       }
       sessions++;
@@ -231,7 +234,7 @@ class SessionTableTest {
   private Outcome answeredWithOneMebibyte(SessionRequest request) {
     byte[] payload = SessionEntry.toPayload(request.toBytes(), 0);
     LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
-    return table.apply(entry, false, machine(command -> new byte[1 << 20]));
+    return table.apply(entry, Set.of(), machine(command -> new byte[1 << 20]));
   }
 
   @Test
@@ -315,7 +318,7 @@ class SessionTableTest {
   private byte[] result(Varying machine, SessionRequest request) {
     byte[] payload = SessionEntry.toPayload(request.toBytes(), second * SECOND);
     LogEntry entry = LogEntry.following(0, ++index, 1, LogEntry.Kind.SESSION, payload);
-    return committed(table.apply(entry, false, machine)).result();
+    return committed(table.apply(entry, Set.of(), machine)).result();
   }
 
   @Test

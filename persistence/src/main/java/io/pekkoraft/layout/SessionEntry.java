@@ -12,15 +12,23 @@ import java.util.Arrays;
  *
  * @param logTimeNanos {@link #UNKNOWN} if a new leader appended the command before it knew the log
  *     time
+ * @param isShared whether the {@link SharedCommands} in the request are to be applied. This is the
+ *     highest bit of the log time's bytes
  */
-public record SessionEntry(SessionRequest request, long logTimeNanos) {
+public record SessionEntry(SessionRequest request, long logTimeNanos, boolean isShared) {
   public static final int LOG_TIME_BYTES = Long.BYTES;
   public static final long UNKNOWN = 0;
+  private static final long SHARED = 1L << 63;
 
   /** Returns the payload for a request that was encoded with {@link SessionRequest#toBytes}. */
   public static byte[] toPayload(byte[] request, long logTimeNanos) {
+    return toPayload(request, logTimeNanos, false);
+  }
+
+  public static byte[] toPayload(byte[] request, long logTimeNanos, boolean isShared) {
     byte[] payload = Arrays.copyOf(request, request.length + LOG_TIME_BYTES);
-    ByteBuffer.wrap(payload).putLong(request.length, Long.reverseBytes(logTimeNanos));
+    long end = isShared ? logTimeNanos | SHARED : logTimeNanos;
+    ByteBuffer.wrap(payload).putLong(request.length, Long.reverseBytes(end));
     return payload;
   }
 
@@ -40,9 +48,10 @@ public record SessionEntry(SessionRequest request, long logTimeNanos) {
       throw new MalformedBytesException(
           "an entry of a session is too short: it has " + payload.length + " bytes");
     }
-    long logTimeNanos = Long.reverseBytes(ByteBuffer.wrap(payload).getLong(end));
+    long timeAndMark = Long.reverseBytes(ByteBuffer.wrap(payload).getLong(end));
     return new SessionEntry(
         SessionRequest.read(new Input(payload, 0, end)),
-        Fields.checkCounter("log time", logTimeNanos));
+        Fields.checkCounter("log time", timeAndMark & ~SHARED),
+        (timeAndMark & SHARED) != 0);
   }
 }

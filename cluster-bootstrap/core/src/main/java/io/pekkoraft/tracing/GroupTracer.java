@@ -36,6 +36,11 @@ final class GroupTracer implements RequestTracer {
   }
 
   @Override
+  public boolean isTraced() {
+    return Span.current().getSpanContext().isSampled();
+  }
+
+  @Override
   public RequestTrace asked(Part part) {
     return begin(part, SpanKind.CLIENT, Context.current());
   }

@@ -23,6 +23,9 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedValue;
+import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.tracing.RaftTracing;
@@ -34,6 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -146,6 +150,33 @@ class RaftTracingTest {
 
   private static CompletionStage<Outcome> propose(RaftClient client) {
     return client.propose("book".getBytes(UTF_8), SOON);
+  }
+
+  @Test
+  void a_traced_command_has_its_own_spans_among_commands_that_share_an_entry() {
+    ReplicatedValue<Long, Long> counter = Replicated.of("counter", 0L, Long.class, Long::sum);
+    List<ReplicatedValueRef<Long, Long>> refs =
+        MEMBERS.stream()
+            .map(at -> cluster.on(at, system -> PekkoRaft.get(system).start(counter)))
+            .toList();
+    ReplicatedValueRef<Long, Long> ref = refs.getFirst();
+    CompletionStage<Long> first = cluster.on("a", _ -> ref.ask(0L));
+    assertThat(cluster.await("an answer", SOON, first)).isZero();
+    Runnable burst = () -> LongStream.range(0, 20).forEach(ref::ask);
+
+    within(
+        tracer.spanBuilder("order").startSpan(),
+        "a",
+        _ -> {
+          Context.root().wrap(burst).run();
+          CompletionStage<Long> traced = ref.ask(1L);
+          Context.root().wrap(burst).run();
+          return traced;
+        });
+
+    assertThat(trace())
+        .startsWith("order\n  raft propose counter at a")
+        .containsOnlyOnce("propose");
   }
 
   /** Renders all spans as a tree, with the node, events and outcome of each. */

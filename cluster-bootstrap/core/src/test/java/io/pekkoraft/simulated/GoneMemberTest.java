@@ -213,7 +213,7 @@ class GoneMemberTest {
         cluster.on(gone, system -> new PatientClient(member(gone), ClientScheduler.of(system), 9));
 
     Duration before = cluster.now();
-    Outcome outcome = await(gone, () -> handle.propose(new byte[1], LIMIT));
+    Outcome outcome = await(gone, () -> handle.proposeAdmitted(new byte[1], LIMIT));
     assertThat(cluster.now().minus(before)).isLessThan(Duration.ofMillis(100));
 
     assertThat(outcome)

@@ -23,7 +23,7 @@ class OlderReleaseTest {
   private static final String NO_FEATURES =
       """
       pekko-raft.without-features = [
-        sleep, follower-commit, log-ends, stop-at-unreadable, running-results,
+        sleep, follower-commit, log-ends, stop-at-unreadable, running-results, shared-entries,
         fetched-snapshots, epochs, file-lists, key-limit, single-results, outvoting]
       """;
 

@@ -97,7 +97,7 @@ final class WriteLoopTest {
                       ClientScheduler.of(system),
                       MAX_REQUESTS);
               return IntStream.range(0, MAX_REQUESTS)
-                  .mapToObj(i -> client.propose(command, LIMIT).toCompletableFuture())
+                  .mapToObj(i -> client.proposeAdmitted(command, LIMIT).toCompletableFuture())
                   .toList();
             });
 

@@ -130,7 +130,8 @@ final class ReplicatedWorkload implements Workload {
   @Override
   public void start(AppProcess process) {
     List.of(COMMAND, KEYED, READ).forEach(kind -> process.expect(Group.REPLICATED, kind));
-    process.every(250, () -> ask(process));
+    process.every(250, () -> ask(process, anyTimeout()));
+    process.every(4_000, () -> askTogether(process));
     process.every(600, () -> askOnce(process, begin(), newCommand(), 1));
     process.every(250, () -> read(process));
     process.every(3_000, () -> askInVain(process));
@@ -198,12 +199,21 @@ final class ReplicatedWorkload implements Workload {
     return command;
   }
 
-  private void ask(AppProcess process) {
+  /** Sends enough commands at once that some of them share a log entry. */
+  private void askTogether(AppProcess process) {
+    Duration timeout = anyTimeout();
+    for (int left = run.random.nextInt(10, 20); left > 0; left--) {
+      ask(process, run.chance(0.9) ? timeout : anyTimeout());
+    }
+  }
+
+  private void ask(AppProcess process, Duration timeout) {
     Start start = begin();
     long command = newCommand();
     request(
         process,
         COMMAND,
+        timeout,
         ref -> ref.ask(command),
         state -> replied(process, COMMAND, start, command, state),
         failure -> {
@@ -218,6 +228,7 @@ final class ReplicatedWorkload implements Workload {
     request(
         process,
         REFUSED,
+        anyTimeout(),
         ref -> ref.ask(command),
         state -> run.require(false, Invariant.TRUE_ANSWERS, () -> REFUSED + " has led to " + state),
         failure ->
@@ -243,6 +254,7 @@ final class ReplicatedWorkload implements Workload {
     request(
         process,
         KEYED,
+        anyTimeout(),
         ref -> ref.askOnce("key " + command, Duration.ofHours(1), command),
         state -> {
           replied(process, KEYED, start, command, state);
@@ -260,6 +272,7 @@ final class ReplicatedWorkload implements Workload {
     request(
         process,
         READ,
+        anyTimeout(),
         ref -> ref.state(consistency),
         state -> seen(process, READ, start, state, start.seen().position),
         failure ->
@@ -276,6 +289,7 @@ final class ReplicatedWorkload implements Workload {
     request(
         process,
         WAIT,
+        anyTimeout(),
         ref ->
             ref.await(new Reminders.Hash(), hash -> hash != seen, ref.timeout())
                 .thenApply(Chain::of),
@@ -326,14 +340,18 @@ final class ReplicatedWorkload implements Workload {
     }
   }
 
+  private Duration anyTimeout() {
+    return Duration.ofMillis(run.random.nextInt(1, 6_000));
+  }
+
   /** Any failure other than a {@link RaftRequestException} ends the run. */
   private void request(
       AppProcess process,
       String kind,
+      Duration timeout,
       Function<ReplicatedValueRef<Long, Chain>, CompletionStage<Chain>> call,
       Consumer<State> onReply,
       Consumer<RaftRequestException> onFailure) {
-    Duration timeout = Duration.ofMillis(run.random.nextInt(1, 6_000));
     CompletionStage<Runnable> next =
         call.apply(process.replicated().withTimeout(timeout))
             .handle((chain, thrown) -> {

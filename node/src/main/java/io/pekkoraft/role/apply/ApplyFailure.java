@@ -185,12 +185,12 @@ final class ApplyFailure {
   // --- stopping
 
   /**
-   * Records that the state machine threw while applying this entry, or while restoring the state at
-   * this index.
+   * Records that the state machine threw while applying this part of an entry, or while restoring
+   * the state at this index.
    *
    * @param base the index of the most recently restored state
    */
-  void threw(long index, long base, Throwable cause) {
+  void threw(long index, int part, long base, Throwable cause) {
     failedAtNanos = node.monotonicNanos();
     threw = failedAtNanos - resumedAtNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
     needsOperator =
@@ -225,7 +225,7 @@ final class ApplyFailure {
     stop(
         new StoppedApplying(
             index,
-            node.state().log().hashAt(index),
+            SkippedEntry.hashOfPart(node.state().log().hashAt(index), part),
             what.length() > room ? what.substring(0, room) + "..." : what,
             advice),
         cause);

@@ -1,6 +1,7 @@
 package io.pekkoraft.role.apply;
 
 import io.pekkoraft.api.StoppedApplying;
+import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
@@ -212,7 +213,7 @@ public final class Applying {
    */
   public void stateIsOffered() {
     if (damage != null && isDamaged()) {
-      threw(handed, damage);
+      threw(handed, SkippedEntry.WHOLE, damage);
     }
   }
 
@@ -372,10 +373,10 @@ public final class Applying {
   }
 
   /**
-   * Handles an exception from applying this entry, or from restoring the state at this index. A
-   * late report about a state that has since been replaced is ignored.
+   * Handles an exception from applying this part of an entry, or from restoring the state at this
+   * index. A late report about a state that has since been replaced is ignored.
    */
-  public void threw(long index, Throwable cause) {
+  public void threw(long index, int part, Throwable cause) {
     if (index < base) {
       return;
     }
@@ -395,7 +396,7 @@ public final class Applying {
       advance();
       return;
     }
-    failure.threw(index, base, cause);
+    failure.threw(index, part, base, cause);
     stoppedAfter(Math.max(0, index - 1));
     advance();
   }
@@ -411,7 +412,7 @@ public final class Applying {
         && heldIndex > last
         && node.state().configuration().others(node.self()).isEmpty()) {
       String why = "the state machine's store holds entries to %d, and the log ends at %d";
-      threw(handed, new StateLostException(why.formatted(heldIndex, last)));
+      threw(handed, SkippedEntry.WHOLE, new StateLostException(why.formatted(heldIndex, last)));
     }
   }
 

@@ -254,6 +254,13 @@ public final class NodeContext {
     return isHeard && feature.isIn(ports.features() & bootIds.featuresOf(peer));
   }
 
+  /** Returns whether every member is known to support a feature. */
+  public boolean isUnderstoodByAll(Feature feature) {
+    return understands(feature)
+        && state.configuration().others(self()).stream()
+            .allMatch(peer -> isUnderstoodBy(peer, feature));
+  }
+
   /** Returns whether the peer has sent a message, and did not advertise this feature. */
   public boolean isKnownToLack(NodeId peer, Feature feature) {
     return bootIds.of(peer) != Header.UNKNOWN_LIFE && !feature.isIn(bootIds.featuresOf(peer));

@@ -3,11 +3,13 @@ package io.pekkoraft.role.replication;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.layout.SharedCommands;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.SessionTable;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.InternalRequest;
 import io.pekkoraft.message.NodeCommand;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogClock {
   private final LongSupplier monotonicNanos;
+  private final BooleanSupplier mayShare;
   private final long firstIndex;
   private boolean known;
   private long knownSinceNanos;
@@ -29,8 +32,10 @@ public final class LogClock {
 
   /**
    * @param firstIndex the index of the first entry in this leader's term
+   * @param mayShare whether all members can apply {@link SharedCommands}
    */
-  public LogClock(LongSupplier monotonicNanos, long firstIndex) {
+  public LogClock(LongSupplier monotonicNanos, long firstIndex, BooleanSupplier mayShare) {
+    this.mayShare = mayShare;
     this.monotonicNanos = monotonicNanos;
     this.knownSinceNanos = monotonicNanos.getAsLong();
     this.firstIndex = firstIndex;
@@ -91,7 +96,10 @@ public final class LogClock {
    */
   public byte[] payload(ClientRequest request) {
     return request.kind() == LogEntry.Kind.SESSION
-        ? SessionEntry.toPayload(request.command(), known ? nowNanos() : SessionEntry.UNKNOWN)
+        ? SessionEntry.toPayload(
+            request.command(),
+            known ? nowNanos() : SessionEntry.UNKNOWN,
+            SharedCommands.areIn(request.command()) && mayShare.getAsBoolean())
         : request.command();
   }
 

@@ -32,6 +32,10 @@ public final class Requests {
     this.cluster = cluster;
   }
 
+  boolean isSimulationThread() {
+    return Thread.currentThread().equals(owner);
+  }
+
   /** Starts the request at once if the caller is the simulation thread, and otherwise queues it. */
   void enter(CompletableFuture<?> answer, Runnable begin) {
     Request request = new Request(answer, begin, Thread.currentThread());

@@ -7,8 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Runs the production client on virtual time, on the simulation thread. It never shuts down. */
-record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler {
+/**
+ * Runs the production client on virtual time, on the simulation thread, to which other threads pass
+ * their tasks. It never shuts down.
+ */
+record SimulatedClientScheduler(Simulator simulation, Requests requests)
+    implements ClientScheduler {
 
   @Override
   public long monotonicNanos() {
@@ -17,13 +21,22 @@ record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler
 
   @Override
   public boolean schedule(Duration delay, Runnable task) {
-    simulation.schedule(Math.max(0, delay.toNanos()), task);
+    Runnable add = () -> simulation.schedule(Math.max(0, delay.toNanos()), task);
+    if (requests.isSimulationThread()) {
+      add.run();
+    } else {
+      requests.enter(CompletableFuture.completedFuture(null), add);
+    }
     return true;
   }
 
   @Override
   public void execute(Runnable task) {
-    simulation.schedule(0, task);
+    if (requests.isSimulationThread()) {
+      simulation.schedule(0, task);
+    } else {
+      requests.enter(CompletableFuture.completedFuture(null), task);
+    }
   }
 
   @Override

@@ -67,7 +67,7 @@ public final class SimulatedGroup extends GroupClient implements RaftGroup, Simu
   private @Nullable Listeners listeners;
 
   public SimulatedGroup(Simulator simulation, SimulatedMember node, Requests requests) {
-    super(new SimulatedClientScheduler(simulation));
+    super(new SimulatedClientScheduler(simulation, requests));
     this.simulation = simulation;
     this.node = node;
     this.requests = requests;

@@ -349,9 +349,9 @@ final class SimulatedStateMachine {
           : UsesAgenda.NEVER;
     }
 
-    /** The checks follow the timers of the byte API, which the agenda does not use. */
+    /** The checks follow the timers of the byte API, which a replicated state does not use. */
     private CommandContext watched(CommandContext context, long operation) {
-      return agendaVersion() == UsesAgenda.NEVER ? checks.watched(context, operation) : context;
+      return varyingResults() == null ? checks.watched(context, operation) : context;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.InstallSnapshot;
 import io.pekkoraft.message.SnapshotPart;
+import io.pekkoraft.replicated.ReplicatedInternals;
 import io.pekkoraft.testkit.Counters;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -286,9 +288,14 @@ public final class StateChecks {
         || !ReplicatedBytes.haveSameDigest(application.machine(), first.result, result)) {
       return false;
     }
-    ReplicatedBytes expected = replyIn(first.result, first.codec);
-    ReplicatedBytes own = replyIn(result, state.codec());
-    return expected == null || own == null || own.agreesWith(expected);
+    List<byte[]> firstParts = ReplicatedInternals.resultsIn(first.result);
+    List<byte[]> parts = ReplicatedInternals.resultsIn(result);
+    return IntStream.range(0, Math.min(firstParts.size(), parts.size()))
+        .allMatch(at -> {
+          ReplicatedBytes expected = replyIn(firstParts.get(at), first.codec);
+          ReplicatedBytes own = replyIn(parts.get(at), state.codec());
+          return expected == null || own == null || own.agreesWith(expected);
+        });
   }
 
   private static @Nullable ReplicatedBytes replyIn(byte[] result, @Nullable Codec<Object> codec) {
@@ -459,15 +466,22 @@ public final class StateChecks {
     if (first.codec == null || codec == null) {
       return BytesText.difference(label(first.by, now), first.result, label(now, first.by), result);
     }
-    ReplicatedBytes expected = replyIn(first.result, first.codec);
-    ReplicatedBytes own = replyIn(result, codec);
+    List<byte[]> firstParts = ReplicatedInternals.resultsIn(first.result);
+    List<byte[]> parts = ReplicatedInternals.resultsIn(result);
+    int at = 0;
+    while (at + 1 < Math.min(firstParts.size(), parts.size())
+        && Arrays.equals(firstParts.get(at), parts.get(at))) {
+      at++;
+    }
+    ReplicatedBytes expected = replyIn(firstParts.get(at), first.codec);
+    ReplicatedBytes own = replyIn(parts.get(at), codec);
     return expected == null || own == null
         ? "\n    %s%s\n    %s%s"
             .formatted(
                 label(first.by, now),
-                ReplicatedBytes.resultInWords(first.codec, first.result),
+                ReplicatedBytes.resultInWords(first.codec, firstParts.get(at)),
                 label(now, first.by),
-                ReplicatedBytes.resultInWords(codec, result))
+                ReplicatedBytes.resultInWords(codec, parts.get(at)))
         : expected.difference(label(first.by, now), label(now, first.by), own);
   }
 

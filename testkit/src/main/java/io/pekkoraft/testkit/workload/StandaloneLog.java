@@ -4,9 +4,11 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.ProtocolState;
 import io.pekkoraft.machine.Witness;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +28,9 @@ public final class StandaloneLog {
     byte[] payload = SessionEntry.toPayload(new SessionRequest.RaiseVersion(version).toBytes(), 0);
     var unused =
         protocol.apply(
-            LogEntry.following(0, 1, 1, LogEntry.Kind.SESSION, payload), true, new Witness());
+            LogEntry.following(0, 1, 1, LogEntry.Kind.SESSION, payload),
+            Set.of(SkippedEntry.WHOLE),
+            new Witness());
     machine.useVersion(version);
   }
 
@@ -55,7 +59,7 @@ public final class StandaloneLog {
     var unused =
         protocol.apply(
             entry,
-            false,
+            Set.of(),
             new Witness() {
               @Override
               public byte[] apply(CommandContext context, LogEntry same) {

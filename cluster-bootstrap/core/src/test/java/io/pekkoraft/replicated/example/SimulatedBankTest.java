@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Codec;
+import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.replicated.example.Bank.Balance;
 import io.pekkoraft.replicated.example.Bank.Deposit;
 import io.pekkoraft.replicated.example.Bank.Receipt;
 import io.pekkoraft.replicated.example.Bank.Withdraw;
 import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.junit.RaftTest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -52,6 +55,25 @@ class SimulatedBankTest {
     String other = cluster.others(leader).get(0);
     assertThat(cluster.ask(other, new Withdraw("ann", 101))).isEqualTo(new Receipt(false, 100));
     assertThat(cluster.read(other, new Balance("ann"))).isEqualTo(100);
+  }
+
+  @RaftTest(replicated = Bank.class, seeds = 3)
+  void deposits_that_share_an_entry_take_effect_once(Cluster cluster) {
+    String leader = cluster.awaitLeader();
+    String other = cluster.others(leader).get(0);
+    assertThat(cluster.ask(other, new Deposit("ann", 0))).isZero();
+    ReplicatedRef<Bank.Accounts> bank = cluster.ref(other, new Bank());
+    var replies = Stream.generate(() -> bank.ask(new Deposit("ann", 1))).limit(40).toList();
+    cluster.await(
+        "a deposit",
+        Duration.ofSeconds(1),
+        () -> replies.getFirst().toCompletableFuture().isDone());
+
+    cluster.crash(leader);
+
+    assertThat(replies.stream().map(cluster::await)).doesNotHaveDuplicates();
+    assertThat(cluster.read(other, new Balance("ann"))).isEqualTo(40);
+    assertThat(cluster.status(other).commitIndex()).isLessThan(40);
   }
 
   @AfterAll
