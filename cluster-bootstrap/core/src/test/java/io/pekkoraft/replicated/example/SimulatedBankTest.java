@@ -61,7 +61,7 @@ class SimulatedBankTest {
   void deposits_that_share_an_entry_take_effect_once(Cluster cluster) {
     String leader = cluster.awaitLeader();
     String other = cluster.others(leader).get(0);
-    assertThat(cluster.ask(other, new Deposit("ann", 0))).isZero();
+    assertThat(cluster.ask(other, new Deposit("bob", 1))).isOne();
     ReplicatedRef<Bank.Accounts> bank = cluster.ref(other, new Bank());
     var replies = Stream.generate(() -> bank.ask(new Deposit("ann", 1))).limit(40).toList();
     cluster.await(
