@@ -106,6 +106,10 @@ final class CommandSender {
     }
     gathered.add(waiting);
     gatheredBytes += bytes;
+    return claimTask();
+  }
+
+  private synchronized boolean claimTask() {
     boolean wasDue = isTaskDue;
     isTaskDue = true;
     return !wasDue;
@@ -168,9 +172,7 @@ final class CommandSender {
     if (outcome instanceof Outcome.Committed committed) {
       List<byte[]> replies = SharedLayout.repliesIn(committed.result());
       if (replies.size() == all.size()) {
-        for (int i = 0; i < all.size(); i++) {
-          all.get(i).outcome().complete(new Outcome.Committed(committed.index(), replies.get(i)));
-        }
+        deliver(all, committed.index(), replies);
         return;
       }
     }
@@ -178,6 +180,17 @@ final class CommandSender {
       one.outcome()
           .complete(
               outcome instanceof Outcome.TimedOut ? new Outcome.TimedOut(one.timeout()) : outcome);
+    }
+  }
+
+  /** Queues the task behind the callbacks, so that the commands which they send go together. */
+  private void deliver(List<Waiting> all, long index, List<byte[]> replies) {
+    boolean startsTask = claimTask();
+    for (int i = 0; i < all.size(); i++) {
+      all.get(i).outcome().complete(new Outcome.Committed(index, replies.get(i)));
+    }
+    if (startsTask) {
+      scheduler.execute(this::runTask);
     }
   }
 
