@@ -56,7 +56,9 @@ public final class SettingsReader {
 
   /** Combines a member's {@link NodeSettings} with its policy and the limit on idempotency keys. */
   static RoleSettings roles(Config full, RaftNodeSettings member) {
-    return new RoleSettings(member.protocol(), member.policy(), keyLimitBytes(full));
+    String development = PREFIX + "node.development"; // the core defines it
+    boolean isAlone = full.hasPath(development) && full.getBoolean(development);
+    return new RoleSettings(member.protocol(), member.policy(), keyLimitBytes(full), isAlone);
   }
 
   /**

@@ -13,6 +13,8 @@ import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.GroupPolicy;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand.ConnectionClosed;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
@@ -21,6 +23,7 @@ import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.role.replication.ReplicationTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +179,26 @@ class ElectionTest {
     node.elapse(700);
     node.fire(Timeout.ELECTION);
     assertThat(node.kind()).isEqualTo(Role.PRE_CANDIDATE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, APPLICATION, a, LEADER",
+    "false, APPLICATION, a, FOLLOWER",
+    "true, COORDINATION, a, FOLLOWER",
+    "true, APPLICATION, a b c, FOLLOWER"
+  })
+  void only_a_sole_member_for_development_that_grants_no_leases_stands_at_once(
+      boolean isAlone, GroupPolicy policy, String members, Role expected) {
+    var settings =
+        new RoleSettings(RoleUnderTest.SETTINGS, policy, KeyRoom.FIRST_LIMIT_BYTES, isAlone);
+    var node = new RoleUnderTest(settings, 0, RoleUnderTest.configuration(members.split(" ")));
+    RoleUnderTest.recovered(node, 5, terms(1));
+    assertThat(node.ports.timers.containsValue(0L)).isEqualTo(expected == Role.LEADER);
+
+    node.fire(Timeout.ELECTION);
+
+    assertThat(node.persistAll().kind()).isEqualTo(expected);
   }
 
   private static RoleUnderTest follower(NodeId leader) {

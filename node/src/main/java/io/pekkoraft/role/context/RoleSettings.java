@@ -14,14 +14,16 @@ import java.time.Duration;
  *
  * @param keyLimitBytes the size limit of the table of idempotency keys. The member writes this
  *     value to the log when it leads
+ * @param isAlone whether the process runs for development, where no other process can be a member
  */
-public record RoleSettings(NodeSettings protocol, GroupPolicy policy, long keyLimitBytes) {
+public record RoleSettings(
+    NodeSettings protocol, GroupPolicy policy, long keyLimitBytes, boolean isAlone) {
   /**
    * Returns the given protocol settings with the defaults of an application's group. It is for
    * tests that have no configuration.
    */
   public static RoleSettings withDefaults(NodeSettings protocol) {
-    return new RoleSettings(protocol, GroupPolicy.APPLICATION, KeyRoom.FIRST_LIMIT_BYTES);
+    return new RoleSettings(protocol, GroupPolicy.APPLICATION, KeyRoom.FIRST_LIMIT_BYTES, false);
   }
 
   public Duration heartbeatInterval() {

@@ -21,6 +21,7 @@ public final class ElectionTimer {
   /** The part of the first timeout that counts as already elapsed when {@link #start} is called. */
   private long waitedNanos;
 
+  private boolean standsAtOnce;
   private long timeoutNanos;
   private long waitingSinceNanos;
 
@@ -53,9 +54,19 @@ public final class ElectionTimer {
    * only if that time has already passed while the member was reading its log. The member still
    * waits for the random part of the timeout, plus a few heartbeat intervals in case a leader
    * exists.
+   *
+   * <p>A process for development stands at once, unless leases of its last run have to end. A sole
+   * member in production waits, because it may run on a copy from before its group has grown.
    */
   public void countRecovery() {
     RoleSettings settings = node.settings();
+    if (settings.isAlone()
+        && !settings.policy().needsLease()
+        && node.state().configuration().others(node.self()).isEmpty()) {
+      node.contact().refuseVotesAfterStart(0);
+      standsAtOnce = true;
+      return;
+    }
     long heartbeats = 3 * settings.heartbeatInterval().toNanos();
     boolean sticks = !node.contact().permitsVoteFor(node.self(), node.monotonicNanos());
     waitedNanos = sticks ? 0 : Math.max(0, settings.electionTimeoutNanos() - heartbeats);
@@ -64,7 +75,7 @@ public final class ElectionTimer {
   public void start() {
     reset();
     waitingSinceNanos -= waitedNanos;
-    node.arm(Timeout.ELECTION, timeoutNanos - waitedNanos);
+    node.arm(Timeout.ELECTION, standsAtOnce ? 0 : timeoutNanos - waitedNanos);
   }
 
   /** Starts a new timeout when an idle group wakes up and resumes its heartbeats. */
@@ -110,6 +121,9 @@ public final class ElectionTimer {
 
   /** Returns the remaining time, which is 0 or less if the timeout has expired. */
   public long leftNanos() {
+    if (standsAtOnce) {
+      return 0;
+    }
     long now = node.monotonicNanos();
     return Math.max(
         timeoutNanos - (now - waitingSinceNanos),
@@ -123,6 +137,9 @@ public final class ElectionTimer {
    * follower checks again.
    */
   public long extraNanos() {
+    if (standsAtOnce) {
+      return 0;
+    }
     if (isLeaderExcused()) {
       return timeoutNanos;
     }

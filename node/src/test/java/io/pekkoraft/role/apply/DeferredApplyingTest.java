@@ -30,7 +30,8 @@ class DeferredApplyingTest {
   private RoleUnderTest node = follower(GroupPolicy.PARTITION);
 
   private static RoleUnderTest follower(GroupPolicy policy) {
-    var settings = new RoleSettings(RoleUnderTest.SETTINGS, policy, KeyRoom.FIRST_LIMIT_BYTES);
+    var settings =
+        new RoleSettings(RoleUnderTest.SETTINGS, policy, KeyRoom.FIRST_LIMIT_BYTES, false);
     return RoleUnderTest.recovered(
         new RoleUnderTest(settings, 0, RoleUnderTest.configuration("a", "b", "c")), 1);
   }

@@ -53,7 +53,7 @@ class FlushNoticesTest {
 
   /** Returns a leader whose no-op entry at index 1 is committed, and whose disk is idle. */
   private static RoleUnderTest leader(GroupPolicy policy) {
-    RoleSettings settings = new RoleSettings(SETTINGS, policy, KeyRoom.FIRST_LIMIT_BYTES);
+    RoleSettings settings = new RoleSettings(SETTINGS, policy, KeyRoom.FIRST_LIMIT_BYTES, false);
     RoleUnderTest leader = new RoleUnderTest(settings, 0, configuration("a", "b", "c"));
     RoleUnderTest.recovered(leader, TERM - 1).win().persistAll();
     for (NodeId peer : List.of(B, C)) {

@@ -185,7 +185,8 @@ public final class SimulatedMember {
     Subsystems fresh =
         new Subsystems(
             identity,
-            new RoleSettings(settings, simulation.options().policy(), KeyRoom.FIRST_LIMIT_BYTES),
+            new RoleSettings(
+                settings, simulation.options().policy(), KeyRoom.FIRST_LIMIT_BYTES, false),
             simulation.tampering().portsFor(this, started));
     runtime = fresh;
     role = new Recovering(fresh);
