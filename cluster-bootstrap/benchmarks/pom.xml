@@ -77,6 +77,9 @@
                 awaitility,hamcrest,HdrHistogram,rocksdbjni,jgroups,jgroups-raft,
                 pekko-persistence-jdbc_${scala.binary.version},slick_${scala.binary.version},slick-hikaricp_${scala.binary.version},
                 scala-reflect,HikariCP,postgresql,
+                pekko-serialization-jackson_${scala.binary.version},jackson-annotations,jackson-databind,jackson-dataformat-cbor,
+                jackson-datatype-jdk8,jackson-datatype-jsr310,jackson-module-parameter-names,
+                jackson-module-scala_${scala.binary.version},paranamer,lz4-java,
                 pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},
                 pekko-projection-core_${scala.binary.version},pekko-projection-eventsourced_${scala.binary.version}
               </includeArtifactIds>

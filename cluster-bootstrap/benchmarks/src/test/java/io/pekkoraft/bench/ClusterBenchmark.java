@@ -146,13 +146,17 @@ public final class ClusterBenchmark {
           processes.run(size);
         }
       }
-      case JGROUPS, POSTGRESQL, POSTGRESQL_UNSHARDED -> {
+      case ASK, JGROUPS, POSTGRESQL, POSTGRESQL_UNSHARDED -> {
         describeMachine();
         OUT.println(options.delays().describe());
         startsProcesses = true;
         try {
-          if (what == Options.Large.JGROUPS) {
-            new CoreComparison(options).run();
+          if (what == Options.Large.ASK) {
+            new CoreComparison(options)
+                .run(LoadProcess.Kind.RAFT_RECORDS, LoadProcess.Kind.JGROUPS_RECORDS);
+          } else if (what == Options.Large.JGROUPS) {
+            new CoreComparison(options)
+                .run(LoadProcess.Kind.RAFT_GROUP, LoadProcess.Kind.JGROUPS_GROUP);
           } else {
             new JournalComparison(options, what == Options.Large.POSTGRESQL).run();
           }

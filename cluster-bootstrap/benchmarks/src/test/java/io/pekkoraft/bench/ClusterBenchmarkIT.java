@@ -85,6 +85,11 @@ class ClusterBenchmarkIT {
   }
 
   @Test
+  void ask_is_compared_with_jgroups_raft() {
+    assertThat(run("--ask", 1, "--seconds", 1, "--outstanding", 8)).containsPattern(COMPARED);
+  }
+
+  @Test
   void idle_clients_are_measured() {
     assertThat(run("--idle-clients", 3, "--seconds", 1))
         .containsPattern("3 idle clients: [0-9.]+ cores")

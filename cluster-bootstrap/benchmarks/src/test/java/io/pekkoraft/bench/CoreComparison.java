@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Compares the byte API with jgroups-raft. Each runs alone, and their runs alternate, because the
- * speed of a machine changes from minute to minute.
+ * Compares the byte API or {@code ask} with jgroups-raft. Each runs alone, and their runs
+ * alternate, because the speed of a machine changes from minute to minute.
  */
 final class CoreComparison {
   /** The heap size of each measured JVM, which runs all three members of a group. */
@@ -19,12 +19,12 @@ final class CoreComparison {
     this.options = options;
   }
 
-  void run() throws IOException {
+  void run(LoadProcess.Kind ourKind, LoadProcess.Kind theirKind) throws IOException {
     Turns ours = new Turns(options.turnSeconds(), options.delays());
     Turns theirs = new Turns(options.turnSeconds(), options.delays());
     for (int run = 0; run < options.size(); run++) {
-      measure(LoadProcess.Kind.RAFT_GROUP, ours);
-      measure(LoadProcess.Kind.JGROUPS_GROUP, theirs);
+      measure(ourKind, ours);
+      measure(theirKind, theirs);
     }
     System.out.printf(
         "%nThree members in one JVM, after %d s of load, %s",

@@ -6,7 +6,6 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FRAG4;
@@ -35,9 +36,7 @@ import org.jgroups.protocols.raft.REDIRECT;
 import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
 
-/**
- * Three members of jgroups-raft in this process, which count their commands like {@link Counter}.
- */
+/** Three members of jgroups-raft in this process. */
 final class JGroupsRaft {
   private static final List<String> NAMES = List.of("n0", "n1", "n2");
 
@@ -46,27 +45,27 @@ final class JGroupsRaft {
 
   private final List<RaftHandle> members = new ArrayList<>();
 
-  private static final class Count implements StateMachine {
-    private long count;
-
-    @Override
-    public byte[] apply(byte[] command, int offset, int length, boolean wantsResult) {
-      count++;
-      return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
-    }
-
-    @Override
-    public void readContentFrom(DataInput in) throws IOException {
-      count = in.readLong();
-    }
-
-    @Override
-    public void writeContentTo(DataOutput out) throws IOException {
-      out.writeLong(count);
-    }
+  /** Applies a command to the state of one member, and returns the reply. */
+  interface Handler {
+    byte[] apply(byte[] command, int offset, int length) throws IOException;
   }
 
-  JGroupsRaft(Path directory) throws Exception {
+  /** Its snapshots are empty, because no member of a benchmark restarts. */
+  private record Machine(Handler handler) implements StateMachine {
+    @Override
+    public byte[] apply(byte[] command, int offset, int length, boolean wantsResult)
+        throws IOException {
+      return handler.apply(command, offset, length);
+    }
+
+    @Override
+    public void readContentFrom(DataInput in) {}
+
+    @Override
+    public void writeContentTo(DataOutput out) {}
+  }
+
+  JGroupsRaft(Path directory, Supplier<Handler> handlers) throws Exception {
     Files.createDirectories(directory);
     List<InetSocketAddress> addresses =
         Member.freePorts().stream()
@@ -82,7 +81,7 @@ final class JGroupsRaft {
               .maxLogSize(MAX_LOG_BYTES)
               .logUseFsync(true);
       JChannel channel = channel(addresses.get(i), addresses, raft).name(NAMES.get(i));
-      members.add(new RaftHandle(channel, new Count()));
+      members.add(new RaftHandle(channel, new Machine(handlers.get())));
       // The diagnostics handler would listen on a multicast address.
       channel.getProtocolStack().getTransport().getDiagnosticsHandler().setEnabled(false);
       channel.connect("benchmark");
@@ -118,14 +117,15 @@ final class JGroupsRaft {
         new REDIRECT());
   }
 
-  LoadResult run(Load load) throws InterruptedException {
+  /** Returns a function that proposes a command at the present leader. */
+  Function<byte[], CompletionStage<byte[]>> leader() {
     RaftHandle leader =
         Waiting.await("a leader")
             .until(
                 () -> members.stream().filter(RaftHandle::isLeader).findFirst(),
                 Optional::isPresent)
             .orElseThrow();
-    return ClosedLoop.run(command -> write(leader, command), load);
+    return command -> write(leader, command);
   }
 
   private static CompletionStage<byte[]> write(RaftHandle leader, byte[] command) {

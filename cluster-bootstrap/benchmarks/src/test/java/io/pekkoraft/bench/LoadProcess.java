@@ -20,6 +20,8 @@ final class LoadProcess {
   enum Kind {
     RAFT_GROUP,
     JGROUPS_GROUP,
+    RAFT_RECORDS,
+    JGROUPS_RECORDS,
     SHARDED_ENTITIES,
     /**
      * Only the first of several processes has entities. The others only run members of the journal
@@ -63,8 +65,10 @@ final class LoadProcess {
 
   private static Target start(Kind kind, Path directory, String settings) throws Exception {
     return switch (kind) {
-      case RAFT_GROUP -> new Target(new OneProcess(directory, settings)::run, () -> true);
-      case JGROUPS_GROUP -> new Target(new JGroupsRaft(directory)::run, () -> true);
+      case RAFT_GROUP -> new Target(ComparedGroups.bytes(directory, settings), () -> true);
+      case JGROUPS_GROUP -> new Target(ComparedGroups.bytesOfJGroups(directory), () -> true);
+      case RAFT_RECORDS -> new Target(ComparedGroups.records(directory, settings), () -> true);
+      case JGROUPS_RECORDS -> new Target(ComparedGroups.recordsOfJGroups(directory), () -> true);
       case SHARDED_ENTITIES -> new EntityNode(settings).startSharded();
       case LOCAL_ENTITIES -> new EntityNode(settings).startLocal();
     };

@@ -32,7 +32,7 @@ final class OneProcess implements Group {
     return CompletableFuture.supplyAsync(() -> run(load), task -> new Thread(task, "load").start());
   }
 
-  LoadResult run(Load load) {
+  private LoadResult run(Load load) {
     try {
       return leader().run(load);
     } catch (InterruptedException e) {

@@ -25,6 +25,7 @@ final class Options {
     TIMERS,
     WAITERS,
     JGROUPS,
+    ASK,
     POSTGRESQL,
     POSTGRESQL_UNSHARDED
   }
@@ -66,7 +67,7 @@ final class Options {
     List<String> rest = new ArrayList<>(List.of(arguments));
     Options options = new Options(rest.remove("--long"));
     boolean journals = Stream.of("--postgresql", "--postgresql-unsharded").anyMatch(rest::contains);
-    boolean compares = journals || rest.contains("--jgroups");
+    boolean compares = journals || rest.contains("--jgroups") || rest.contains("--ask");
     if (compares) {
       options.seconds = journals ? 30 : 2;
       options.warmUpSeconds = journals ? 70 : 40;
@@ -76,7 +77,8 @@ final class Options {
     }
     if (!compares && !options.delays().equals(Delays.NONE)) {
       throw new IllegalArgumentException(
-          "--flush-ms and --round-trip-ms need --jgroups, --postgresql or --postgresql-unsharded");
+          "--flush-ms and --round-trip-ms need --ask, --jgroups, --postgresql or"
+              + " --postgresql-unsharded");
     }
     return options;
   }
@@ -118,6 +120,7 @@ final class Options {
       case "--tenfold" -> measure(Large.TENFOLD, number(name, value, 100, 100_000));
       case "--timers" -> measure(Large.TIMERS, number(name, value, 1000, 100_000));
       case "--waiters" -> measure(Large.WAITERS, number(name, value, 1, 5_000));
+      case "--ask" -> measure(Large.ASK, number(name, value, 1, 1000));
       case "--jgroups" -> measure(Large.JGROUPS, number(name, value, 1, 1000));
       case "--postgresql" -> measure(Large.POSTGRESQL, number(name, value, 1, 1000));
       case "--postgresql-unsharded" ->
