@@ -149,7 +149,8 @@ class ArchiveIT {
   }
 
   @Test
-  void a_restarted_server_uses_its_cds_archive_unless_the_archive_is_damaged() throws Exception {
+  void a_restarted_server_and_a_command_use_their_cds_archives_unless_those_are_damaged()
+      throws Exception {
     Path cache = Files.createDirectory(temp.resolve("own cache"));
     List<Integer> ports = FreePorts.take(2);
     String member =
@@ -170,14 +171,30 @@ class ArchiveIT {
         () -> filesIn(cache));
     assertThat(restart(server, ports.get(0))).endsWith("shared objects file");
 
+    Path ofCommands = Files.createDirectory(temp.resolve("cache of commands"));
+    Program get =
+        program(home() + "/bin/raft", "get", "key", "--node", "127.0.0.1:" + ports.get(0))
+            .variable("CACHE_DIRECTORY", ofCommands);
+    String value = get.output();
+    Waiting.until(
+        "only the command's archive is left",
+        () -> filesIn(ofCommands).matches("raft-classes-\\d+\\.jsa"),
+        () -> filesIn(ofCommands));
+    damageArchiveIn(ofCommands);
+    assertThat(get.output()).contains("value").isEqualTo(value);
+
     endNodes();
+    damageArchiveIn(cache);
+    assertThat(restart(server, ports.get(0))).endsWith(".jar");
+  }
+
+  private static void damageArchiveIn(Path cache) throws IOException {
     Path archive = cache.resolve(filesIn(cache));
     assertThat(archive.toFile().setWritable(true)).isTrue();
     try (RandomAccessFile file = new RandomAccessFile(archive.toFile(), "rw")) {
       file.seek(1 << 20);
       file.write(new byte[8 << 20]);
     }
-    assertThat(restart(server, ports.get(0))).endsWith(".jar");
   }
 
   /**

@@ -116,7 +116,7 @@ class JavaNodeScriptTest {
         .as("no new attempt after a failed archive")
         .isEmpty();
     assertThat(archive(Map.of("JAVA_OPTS", "@options"), "server")).isEmpty();
-    assertThat(archive(Map.of(), "status")).isEmpty();
+    assertThat(archive(Map.of(), "status")).hasSize(1).isNotEqualTo(archive(Map.of(), "server"));
     assertThat(archive(Map.of("JAVA_OPTS", "-Xshare:auto"), "server")).isEmpty();
     assertThat(archive(Map.of("CACHE_DIRECTORY", jar + "/cache"), "server")).isEmpty();
   }
