@@ -1,6 +1,5 @@
 package io.pekkoraft.journal.plugin;
 
-import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
@@ -68,7 +67,7 @@ final class PagedReplay {
   /**
    * @param executor runs the receiver
    * @param to the last sequence number to replay. It must not exceed the highest one that the
-   *     journal has reported for this id
+   *     journal has reported to this client for the id, so that no page needs the leader
    * @param snapshots the criteria with which the recovery loaded its snapshot, or null if unknown
    * @param receiver handles each event, and gets the next one only when its returned future has
    *     completed
@@ -102,15 +101,12 @@ final class PagedReplay {
       done.complete(null);
       return;
     }
-    // The first read is linearizable, because a follower may not yet have applied the Open command
-    // that made this process the writer of the id.
-    ReadConsistency consistency = isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
     if (!isFirst) {
       pace.endPage();
     }
     after(
         client
-            .eventsOf(id, from, to, (int) Math.min(max, PAGE_EVENTS), consistency)
+            .eventsOf(id, from, to, (int) Math.min(max, PAGE_EVENTS), client.seenSoFar())
             .thenCompose(page -> check(page, from, isFirst).thenApply(sound -> page)),
         page -> deliver(page, 0, max));
   }
