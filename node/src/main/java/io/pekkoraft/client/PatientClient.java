@@ -219,6 +219,11 @@ public final class PatientClient {
         : failure;
   }
 
+  /** Lets {@link #admit} refuse all further requests. */
+  public void refuseRequests() {
+    closed = true;
+  }
+
   /** Refuses further requests. It closes the sessions, and the client if that can be closed. */
   public void close() {
     closed = true;

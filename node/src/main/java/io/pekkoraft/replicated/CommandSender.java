@@ -9,10 +9,8 @@ import io.pekkoraft.message.RequestTracer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -26,37 +24,43 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandSender {
   /** With fewer pending commands, the task would cost more time than it saves. */
-  static final int SHARES_FROM = 8;
+  private static final int SHARES_FROM = 8;
 
-  /**
-   * The limit for the commands of one entry together with the replies that they are likely to get.
-   */
+  /** So many commands are sent without the task, so that the group works while more arrive. */
+  private static final int MAX_GATHERED = 8 * SharedCommands.MAX_COMMANDS;
+
+  /** The limit for the commands of one entry together with their likely replies. */
   static final int MAX_BYTES = 128 << 10;
 
   /** How long commands go alone after the group has refused to take an entry apart. */
-  static final Duration PAUSE = Duration.ofSeconds(10);
+  private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /** An entry has the deadline of its first command, so later ones end up to this much early. */
+  /** An entry has the earliest deadline of its commands, and the others are this close to it. */
   private static final long DEADLINE_SLACK_NANOS = 2_000_000;
 
   private final PatientClient client;
   private final ClientScheduler scheduler;
   private final RequestTracer tracer;
+  private final ReplySizes replySizes = new ReplySizes();
   private final AtomicInteger pending = new AtomicInteger();
-
-  /** The largest reply to each class of commands. A class goes alone until its first reply. */
-  private final Map<Class<?>, Integer> replyBytes = new ConcurrentHashMap<>();
-
   private volatile long pausedUntilNanos;
 
   // Guarded by this.
   private List<Waiting> gathered = new ArrayList<>();
-  private long gatheredBytes;
-  private boolean isTaskDue;
+  private int dueTasks;
+  private int unansweredEntries;
+  private boolean isClosing;
 
+  /**
+   * @param bytes the size of the command and of its likely reply
+   */
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   private record Waiting(
-      byte[] command, Duration timeout, long endNanos, CompletableFuture<Outcome> outcome) {}
+      byte[] command,
+      long bytes,
+      Duration timeout,
+      long endNanos,
+      CompletableFuture<Outcome> outcome) {}
 
   CommandSender(PatientClient client, ClientScheduler scheduler, RequestTracer tracer) {
     this.client = client;
@@ -75,123 +79,123 @@ final class CommandSender {
     CompletionStage<Outcome> sent =
         tracer.isTraced()
             ? client.proposeAdmitted(command, timeout)
-            : sendInOrder(command, timeout, isBusy ? replyBytes.get(type) : null);
+            : sendInOrder(type, command, timeout, isBusy);
     return sent.whenComplete((outcome, failure) -> ended(type, outcome));
   }
 
-  /**
-   * @param likelyReplyBytes null if the command goes alone
-   */
   private CompletionStage<Outcome> sendInOrder(
-      byte[] command, Duration timeout, @Nullable Integer likelyReplyBytes) {
-    long bytes = likelyReplyBytes == null ? MAX_BYTES : (long) command.length + likelyReplyBytes;
+      Class<?> type, byte[] command, Duration timeout, boolean isBusy) {
     long nowNanos = scheduler.monotonicNanos();
-    if (2 * bytes > MAX_BYTES || nowNanos - pausedUntilNanos < 0) {
+    long bytes = (long) command.length + replySizes.of(type, nowNanos);
+    if (!isBusy || 2 * bytes > MAX_BYTES || nowNanos - pausedUntilNanos < 0) {
       flush();
       return client.proposeAdmitted(command, timeout);
     }
     long endNanos = nowNanos + RequestQueue.bounded(timeout).toNanos();
-    Waiting waiting = new Waiting(command, timeout, endNanos, new CompletableFuture<>());
+    Waiting waiting = new Waiting(command, bytes, timeout, endNanos, new CompletableFuture<>());
     CompletionStage<Outcome> handed = scheduler.handOver(waiting.outcome());
-    if (gather(waiting, bytes)) {
+    if (gather(waiting)) {
       scheduler.execute(this::runTask);
     }
     return handed;
   }
 
-  /** Returns whether the caller has to start the task. */
-  private synchronized boolean gather(Waiting waiting, long bytes) {
-    if (!gathered.isEmpty() && !fits(waiting, bytes)) {
+  /** Returns whether the caller has to start a task. */
+  private synchronized boolean gather(Waiting waiting) {
+    gathered.add(waiting);
+    if (gathered.size() >= MAX_GATHERED) {
       flush();
     }
-    gathered.add(waiting);
-    gatheredBytes += bytes;
-    return claimTask();
-  }
-
-  private synchronized boolean claimTask() {
-    boolean wasDue = isTaskDue;
-    isTaskDue = true;
-    return !wasDue;
-  }
-
-  private boolean fits(Waiting waiting, long bytes) {
-    long laterNanos = waiting.endNanos() - gathered.getFirst().endNanos();
-    return gathered.size() < SharedCommands.MAX_COMMANDS
-        && gatheredBytes + bytes <= MAX_BYTES
-        && Math.abs(laterNanos) <= DEADLINE_SLACK_NANOS;
+    boolean needsTask = dueTasks == 0;
+    dueTasks += needsTask ? 1 : 0;
+    return needsTask;
   }
 
   private synchronized void runTask() {
-    isTaskDue = false;
-    flush();
+    if (--dueTasks == 0) {
+      flush();
+    }
   }
 
   /** Sends the gathered commands. It keeps the lock, so that no later command overtakes them. */
-  synchronized void flush() {
+  private synchronized void flush() {
     List<Waiting> all = gathered;
     if (all.isEmpty()) {
       return;
     }
     gathered = new ArrayList<>();
-    gatheredBytes = 0;
-    if (all.size() == 1) {
-      sendAlone(all.getFirst());
-      return;
+    unansweredEntries++; // an entry that fails at once must not close the client before the next
+    for (int from = 0; from < all.size(); ) {
+      int to = endOfEntry(all, from);
+      propose(all.subList(from, to));
+      from = to;
     }
-    List<byte[]> commands = new ArrayList<>(all.size());
-    long endNanos = all.getFirst().endNanos();
-    for (Waiting one : all) {
+    entryEnded();
+  }
+
+  private static int endOfEntry(List<Waiting> all, int from) {
+    int last = Math.min(all.size(), from + SharedCommands.MAX_COMMANDS);
+    long bytes = 0;
+    for (int at = from; at < last; at++) {
+      bytes += all.get(at).bytes();
+      long laterNanos = all.get(at).endNanos() - all.get(from).endNanos();
+      if (bytes > MAX_BYTES || Math.abs(laterNanos) > DEADLINE_SLACK_NANOS) {
+        return at;
+      }
+    }
+    return last;
+  }
+
+  private synchronized void propose(List<Waiting> entry) {
+    List<byte[]> commands = new ArrayList<>(entry.size());
+    long nowNanos = scheduler.monotonicNanos();
+    long leftNanos = Long.MAX_VALUE;
+    for (Waiting one : entry) {
       commands.add(one.command());
-      endNanos = one.endNanos() - endNanos < 0 ? one.endNanos() : endNanos;
+      leftNanos = Math.min(leftNanos, one.endNanos() - nowNanos);
     }
-    propose(all, SharedLayout.commands(commands), endNanos);
-  }
-
-  private void sendAlone(Waiting waiting) {
-    propose(List.of(waiting), waiting.command(), waiting.endNanos());
-  }
-
-  private void propose(List<Waiting> all, byte[] bytes, long endNanos) {
+    byte[] bytes = entry.size() == 1 ? commands.getFirst() : SharedLayout.commands(commands);
+    unansweredEntries++;
     var unused =
         client
-            .proposeAdmitted(bytes, Duration.ofNanos(endNanos - scheduler.monotonicNanos()))
-            .thenAccept(outcome -> answered(all, outcome))
-            .exceptionally(failure -> {
-              all.forEach(one -> one.outcome().completeExceptionally(failure));
-              return null;
+            .proposeAdmitted(bytes, Duration.ofNanos(leftNanos))
+            .thenAccept(outcome -> answered(entry, outcome))
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                entry.forEach(one -> one.outcome().completeExceptionally(failure));
+              }
+              entryEnded();
             });
   }
 
-  private void answered(List<Waiting> all, Outcome outcome) {
-    if (all.size() > 1 && isSharingRefused(outcome)) {
+  private void answered(List<Waiting> entry, Outcome outcome) {
+    if (entry.size() > 1 && isSharingRefused(outcome)) {
       pausedUntilNanos = scheduler.monotonicNanos() + PAUSE.toNanos();
-      all.forEach(this::sendAlone);
+      entry.forEach(one -> propose(List.of(one)));
       return;
     }
     if (outcome instanceof Outcome.Committed committed) {
       List<byte[]> replies = SharedLayout.repliesIn(committed.result());
-      if (replies.size() == all.size()) {
-        deliver(all, committed.index(), replies);
+      if (replies.size() == entry.size()) {
+        deliver(entry, committed.index(), replies);
         return;
       }
     }
-    for (Waiting one : all) {
-      one.outcome()
-          .complete(
-              outcome instanceof Outcome.TimedOut ? new Outcome.TimedOut(one.timeout()) : outcome);
+    for (Waiting one : entry) {
+      boolean isLate = outcome instanceof Outcome.TimedOut;
+      one.outcome().complete(isLate ? new Outcome.TimedOut(one.timeout()) : outcome);
     }
   }
 
-  /** Queues the task behind the callbacks, so that the commands which they send go together. */
-  private void deliver(List<Waiting> all, long index, List<byte[]> replies) {
-    boolean startsTask = claimTask();
-    for (int i = 0; i < all.size(); i++) {
-      all.get(i).outcome().complete(new Outcome.Committed(index, replies.get(i)));
+  /** Queues a task behind the callbacks, so that the commands which they send go together. */
+  private void deliver(List<Waiting> entry, long index, List<byte[]> replies) {
+    synchronized (this) {
+      dueTasks++;
     }
-    if (startsTask) {
-      scheduler.execute(this::runTask);
+    for (int i = 0; i < entry.size(); i++) {
+      entry.get(i).outcome().complete(new Outcome.Committed(index, replies.get(i)));
     }
+    scheduler.execute(this::runTask);
   }
 
   /** Returns whether none of the commands was applied, although each might be if it went alone. */
@@ -201,11 +205,26 @@ final class CommandSender {
   }
 
   private void ended(Class<?> type, @Nullable Outcome outcome) {
-    if (outcome instanceof Outcome.Committed committed
-        && committed.result().length > replyBytes.getOrDefault(type, -1)) {
-      replyBytes.merge(type, committed.result().length, Math::max);
+    if (outcome instanceof Outcome.Committed committed) {
+      replySizes.replied(type, committed.result().length, scheduler.monotonicNanos());
     }
     pending.decrementAndGet();
     client.release();
+  }
+
+  /** Refuses further requests, and closes the client once no command may have to be sent again. */
+  synchronized void close() {
+    client.refuseRequests();
+    isClosing = true;
+    unansweredEntries++;
+    flush();
+    entryEnded();
+  }
+
+  private synchronized void entryEnded() {
+    if (--unansweredEntries == 0 && isClosing) {
+      isClosing = false;
+      client.close();
+    }
   }
 }

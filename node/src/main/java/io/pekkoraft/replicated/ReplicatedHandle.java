@@ -70,12 +70,12 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
 
   @Override
   public <R> CompletionStage<R> ask(Command<R> command) {
-    return propose(command, (bytes, left) -> sender.send(command.getClass(), bytes, left));
+    return send(command);
   }
 
   @Override
   public CompletionStage<S> ask(Object command) {
-    return propose(command, (bytes, left) -> sender.send(command.getClass(), bytes, left));
+    return send(command);
   }
 
   @Override
@@ -86,6 +86,10 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
   @Override
   public CompletionStage<S> askOnce(String key, Duration remembered, Object command) {
     return propose(command, client.withKey(key, remembered));
+  }
+
+  private <R> CompletionStage<R> send(Object command) {
+    return propose(command, (bytes, left) -> sender.send(command.getClass(), bytes, left));
   }
 
   private <R> CompletionStage<R> propose(
@@ -340,8 +344,7 @@ final class ReplicatedHandle<S> implements ReplicatedValueRef<Object, S> {
 
   @Override
   public void close() {
-    sender.flush();
-    client.close();
+    sender.close();
     watches.close();
   }
 }

@@ -133,8 +133,8 @@ final class ReplyLayout {
       return new String(reply, 1, endOfText(reply) - 1, UTF_8);
     }
     return is(NOT_KEPT, reply)
-        ? "the member had no room to keep its reply; use smaller replies, or remember keys for a"
-            + " shorter time"
+        ? "the member had no room to keep its reply; use smaller replies, and with askOnce"
+            + " remember keys for a shorter time"
         : "the group runs a state machine of the byte API, and not this definition";
   }
 

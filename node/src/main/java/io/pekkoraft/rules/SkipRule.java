@@ -46,7 +46,7 @@ public final class SkipRule {
           .formatted(index, log.firstIndex());
     }
     LogEntry entry = log.entry(index);
-    int part = skip.partOf(entry);
+    int part = mayBeShared(entry) ? skip.partOf(entry) : SkippedEntry.WHOLE;
     if (SkippedEntry.hashOfPart(entry.hash(), part) != skip.chainHash()) {
       return "entry %d has another chain hash; take the index and the hash from the status of a member that cannot apply the entry"
           .formatted(index);
@@ -76,6 +76,11 @@ public final class SkipRule {
             ? "the store of this member's state machine may already include"
             : "this member's newest snapshot already includes";
     return "%s entry %d; %s".formatted(holder, index, suggestLeader(leader, canRollBack));
+  }
+
+  private static boolean mayBeShared(LogEntry entry) {
+    return entry.kind() == LogEntry.Kind.SESSION
+        && (entry.isUnloaded() || SessionEntry.ofPayload(entry.payload()).isShared());
   }
 
   private static @Nullable String withoutMajority(

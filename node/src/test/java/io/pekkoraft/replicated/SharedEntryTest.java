@@ -2,6 +2,7 @@ package io.pekkoraft.replicated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.layout.SharedCommands;
@@ -69,6 +70,13 @@ final class SharedEntryTest {
             SharedLayout.commandsIn(
                 SharedLayout.commands(Collections.nCopies(most + 1, hex("0a")))))
         .isEmpty();
+  }
+
+  @Test
+  void replies_of_the_size_of_the_largest_command_fit_into_one_result() {
+    long largest = ConfigFactory.defaultReference().getBytes("pekko-raft.max-command-bytes");
+
+    assertThat(SharedCommands.MAX_COMMANDS * largest).isLessThan(SharedEntry.MAX_REPLY_BYTES);
   }
 
   @Test

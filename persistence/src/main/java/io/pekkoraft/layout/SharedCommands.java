@@ -7,8 +7,11 @@ import java.nio.ByteBuffer;
  * session, which only a replicated state takes apart.
  */
 public final class SharedCommands {
-  /** The most commands in one entry. */
-  public static final int MAX_COMMANDS = 256;
+  /**
+   * The most commands in one entry. Their replies then fit into one result even if each is as large
+   * as the largest command with the default settings.
+   */
+  public static final int MAX_COMMANDS = 30;
 
   /** The last bytes of such a command, by which a leader knows it without parsing the request. */
   public static final long END = 0xC65A_7ED0_C0DE_5EA1L;

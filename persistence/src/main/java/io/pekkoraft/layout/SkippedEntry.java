@@ -35,7 +35,7 @@ public record SkippedEntry(long index, long chainHash) {
   /** Returns the part of the entry that this skip names, or {@link #WHOLE} if it names none. */
   public int partOf(LogEntry entry) {
     for (int part = TIMERS; part <= SharedCommands.MAX_COMMANDS; part++) {
-      if (entry.kind() == LogEntry.Kind.SESSION && hashOfPart(entry.hash(), part) == chainHash) {
+      if (hashOfPart(entry.hash(), part) == chainHash) {
         return part;
       }
     }

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that commands which share a log entry behave as if each had its own. */
 @ExtendWith(QuietLog.class)
@@ -45,7 +47,6 @@ final class SharedEntriesTest {
   private final Map<Integer, String> effectIds = new HashMap<>();
   private @Nullable ApplicationCluster started;
 
-  /** Starts the processes. Each sends the step 0, because the first of a class goes alone. */
   private void start(UnaryOperator<ApplicationTestKit> options) {
     ApplicationTestKit kit =
         ApplicationTestKit.of(system -> {
@@ -55,9 +56,14 @@ final class SharedEntriesTest {
           refs.put(name, raft.isMember() ? raft.start(steps) : raft.connect(steps));
         });
     started = options.apply(AlarmProcesses.withClient(kit)).start();
-    for (String process : cluster().names()) {
-      assertThat(outcomes(send(process, 1, id -> new Step(0, Kind.REFUSED)))).hasSize(1);
-    }
+    cluster().names().forEach(process -> assertThat(taken(process)).isEmpty());
+    cluster().names().forEach(this::getSmallReply);
+  }
+
+  /** A class of commands goes alone unless it has had a reply in the last seconds. */
+  private void getSmallReply(String process) {
+    assertThat(outcomes(send(process, 1, id -> new Step(0, Kind.REFUSED))))
+        .hasOnlyElementsOfType(Outcome.Rejected.class);
   }
 
   private ApplicationCluster cluster() {
@@ -149,7 +155,7 @@ final class SharedEntriesTest {
     for (String process : List.of(leader(), follower(), CLIENT)) {
       int before = taken(process).size();
 
-      assertThat(entriesOfBurst(process, 600, Kind.PLAIN)).as(process).isLessThan(20);
+      assertThat(entriesOfBurst(process, 600, Kind.PLAIN)).as(process).isLessThan(30);
 
       assertThat(taken(process).subList(before, before + 600)).isEqualTo(upTo(600));
     }
@@ -210,7 +216,7 @@ final class SharedEntriesTest {
   void commands_go_alone_while_a_member_lacks_the_feature() {
     start(kit -> kit.config("c", "pekko-raft.without-features = [shared-entries]"));
 
-    assertThat(entriesOfBurst(CLIENT, BURST, Kind.PLAIN)).isEqualTo(BURST + 1);
+    assertThat(entriesOfBurst(CLIENT, BURST, Kind.PLAIN)).isEqualTo(BURST + 2); // two refusals
     assertThat(entriesOfBurst(CLIENT, BURST, Kind.PLAIN)).isEqualTo(BURST);
 
     assertThat(taken("c")).hasSize(2 * BURST);
@@ -232,8 +238,21 @@ final class SharedEntriesTest {
   }
 
   @Test
-  void max_requests_counts_commands_and_closing_answers_those_that_were_admitted() {
-    start(kit -> kit.config(CLIENT, "pekko-raft.max-requests = 30"));
+  void the_size_of_replies_is_forgotten_after_some_seconds() {
+    start(kit -> kit);
+    cluster().elapse(Duration.ofSeconds(5));
+    assertThat(entriesOfBurst(CLIENT, 12, Kind.LARGE_REPLY)).isEqualTo(12);
+
+    cluster().elapse(Duration.ofSeconds(3));
+    getSmallReply(CLIENT);
+
+    assertThat(entriesOfBurst(CLIENT, 12, Kind.PLAIN)).isLessThan(12);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "pekko-raft.without-features = [shared-entries]"})
+  void max_requests_counts_commands_and_closing_answers_those_that_were_admitted(String settings) {
+    start(kit -> kit.config(settings).config(CLIENT, "pekko-raft.max-requests = 30"));
 
     List<Object> outcomes =
         outcomes(
