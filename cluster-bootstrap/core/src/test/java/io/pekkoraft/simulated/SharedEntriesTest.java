@@ -226,7 +226,7 @@ final class SharedEntriesTest {
   void commands_go_alone_if_they_are_too_large_together() {
     start(kit -> kit.config("pekko-raft.max-command-bytes = 1KiB"));
 
-    assertThat(entriesOfBurst(follower(), BURST, Kind.PLAIN)).isEqualTo(BURST);
+    assertThat(entriesOfBurst(follower(), 30, Kind.PLAIN)).isEqualTo(30);
   }
 
   @Test
