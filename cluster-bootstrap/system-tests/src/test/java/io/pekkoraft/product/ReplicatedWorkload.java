@@ -131,7 +131,7 @@ final class ReplicatedWorkload implements Workload {
   public void start(AppProcess process) {
     List.of(COMMAND, KEYED, READ).forEach(kind -> process.expect(Group.REPLICATED, kind));
     process.every(250, () -> ask(process, anyTimeout()));
-    process.every(4_000, () -> askTogether(process));
+    process.every(2_000, () -> askTogether(process));
     process.every(600, () -> askOnce(process, begin(), newCommand(), 1));
     process.every(250, () -> read(process));
     process.every(3_000, () -> askInVain(process));
