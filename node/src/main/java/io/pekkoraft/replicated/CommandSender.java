@@ -46,7 +46,7 @@ final class CommandSender {
   private volatile long pausedUntilNanos;
 
   // Guarded by this.
-  private List<Waiting> gathered = new ArrayList<>();
+  private final List<Waiting> gathered = new ArrayList<>();
   private int dueTasks;
   private int unansweredEntries;
   private boolean isClosing;
@@ -61,6 +61,8 @@ final class CommandSender {
       Duration timeout,
       long endNanos,
       CompletableFuture<Outcome> outcome) {}
+
+  private record Sent(List<Waiting> entry, CompletionStage<Outcome> outcome) {}
 
   CommandSender(PatientClient client, ClientScheduler scheduler, RequestTracer tracer) {
     this.client = client;
@@ -77,9 +79,7 @@ final class CommandSender {
     boolean isBusy = pending.incrementAndGet() > SHARES_FROM;
     // A traced command has spans of its own, and other commands must not be sent in its context.
     CompletionStage<Outcome> sent =
-        tracer.isTraced()
-            ? client.proposeAdmitted(command, timeout)
-            : sendInOrder(type, command, timeout, isBusy);
+        tracer.isTraced() ? propose(command, timeout) : sendInOrder(type, command, timeout, isBusy);
     return sent.whenComplete((outcome, failure) -> ended(type, outcome));
   }
 
@@ -89,48 +89,57 @@ final class CommandSender {
     long bytes = (long) command.length + replySizes.of(type, nowNanos);
     if (!isBusy || 2 * bytes > MAX_BYTES || nowNanos - pausedUntilNanos < 0) {
       flush();
-      return client.proposeAdmitted(command, timeout);
+      return propose(command, timeout);
     }
     long endNanos = nowNanos + RequestQueue.bounded(timeout).toNanos();
     Waiting waiting = new Waiting(command, bytes, timeout, endNanos, new CompletableFuture<>());
     CompletionStage<Outcome> handed = scheduler.handOver(waiting.outcome());
-    if (gather(waiting)) {
-      scheduler.execute(this::runTask);
-    }
+    gather(waiting);
     return handed;
   }
 
-  /** Returns whether the caller has to start a task. */
-  private synchronized boolean gather(Waiting waiting) {
-    gathered.add(waiting);
-    if (gathered.size() >= MAX_GATHERED) {
+  private void gather(Waiting waiting) {
+    boolean isFull;
+    boolean needsTask;
+    synchronized (this) {
+      gathered.add(waiting);
+      isFull = gathered.size() >= MAX_GATHERED;
+      needsTask = dueTasks == 0;
+      dueTasks += needsTask ? 1 : 0;
+    }
+    if (isFull) {
       flush();
     }
-    boolean needsTask = dueTasks == 0;
-    dueTasks += needsTask ? 1 : 0;
-    return needsTask;
+    if (needsTask) {
+      scheduler.execute(this::runTask);
+    }
   }
 
-  private synchronized void runTask() {
-    if (--dueTasks == 0) {
+  private void runTask() {
+    boolean isLast;
+    synchronized (this) {
+      isLast = --dueTasks == 0;
+    }
+    if (isLast) {
       flush();
     }
   }
 
-  /** Sends the gathered commands. It keeps the lock, so that no later command overtakes them. */
-  private synchronized void flush() {
-    List<Waiting> all = gathered;
-    if (all.isEmpty()) {
-      return;
+  /**
+   * Sends the gathered commands under the lock, so that no later command overtakes them. Their
+   * callbacks, which may run at once, must not run under it.
+   */
+  private void flush() {
+    List<Sent> sent = new ArrayList<>();
+    synchronized (this) {
+      for (int from = 0; from < gathered.size(); ) {
+        int to = endOfEntry(gathered, from);
+        sent.add(propose(List.copyOf(gathered.subList(from, to))));
+        from = to;
+      }
+      gathered.clear();
     }
-    gathered = new ArrayList<>();
-    unansweredEntries++; // an entry that fails at once must not close the client before the next
-    for (int from = 0; from < all.size(); ) {
-      int to = endOfEntry(all, from);
-      propose(all.subList(from, to));
-      from = to;
-    }
-    entryEnded();
+    sent.forEach(this::awaitAnswer);
   }
 
   private static int endOfEntry(List<Waiting> all, int from) {
@@ -146,7 +155,7 @@ final class CommandSender {
     return last;
   }
 
-  private synchronized void propose(List<Waiting> entry) {
+  private synchronized Sent propose(List<Waiting> entry) {
     List<byte[]> commands = new ArrayList<>(entry.size());
     long nowNanos = scheduler.monotonicNanos();
     long leftNanos = Long.MAX_VALUE;
@@ -156,22 +165,36 @@ final class CommandSender {
     }
     byte[] bytes = entry.size() == 1 ? commands.getFirst() : SharedLayout.commands(commands);
     unansweredEntries++;
+    return new Sent(entry, propose(bytes, Duration.ofNanos(leftNanos)));
+  }
+
+  private CompletionStage<Outcome> propose(byte[] bytes, Duration timeout) {
+    try {
+      return client.proposeAdmitted(bytes, timeout);
+    } catch (RuntimeException ofApplicationsClient) {
+      return CompletableFuture.failedFuture(ofApplicationsClient);
+    }
+  }
+
+  private void awaitAnswer(Sent sent) {
     var unused =
-        client
-            .proposeAdmitted(bytes, Duration.ofNanos(leftNanos))
-            .thenAccept(outcome -> answered(entry, outcome))
+        sent.outcome()
+            .thenAccept(outcome -> answered(sent.entry(), outcome))
             .whenComplete((done, failure) -> {
               if (failure != null) {
-                entry.forEach(one -> one.outcome().completeExceptionally(failure));
+                sent.entry().forEach(one -> one.outcome().completeExceptionally(failure));
               }
-              entryEnded();
+              synchronized (this) {
+                unansweredEntries--;
+              }
+              closeIfDone();
             });
   }
 
   private void answered(List<Waiting> entry, Outcome outcome) {
     if (entry.size() > 1 && isSharingRefused(outcome)) {
       pausedUntilNanos = scheduler.monotonicNanos() + PAUSE.toNanos();
-      entry.forEach(one -> propose(List.of(one)));
+      entry.forEach(one -> awaitAnswer(propose(List.of(one))));
       return;
     }
     if (outcome instanceof Outcome.Committed committed) {
@@ -213,18 +236,21 @@ final class CommandSender {
   }
 
   /** Refuses further requests, and closes the client once no command may have to be sent again. */
-  synchronized void close() {
+  void close() {
     client.refuseRequests();
-    isClosing = true;
-    unansweredEntries++;
-    flush();
-    entryEnded();
+    synchronized (this) {
+      isClosing = true;
+    }
+    closeIfDone();
   }
 
-  private synchronized void entryEnded() {
-    if (--unansweredEntries == 0 && isClosing) {
+  private void closeIfDone() {
+    synchronized (this) {
+      if (!isClosing || unansweredEntries > 0 || !gathered.isEmpty()) {
+        return;
+      }
       isClosing = false;
-      client.close();
     }
+    client.close();
   }
 }

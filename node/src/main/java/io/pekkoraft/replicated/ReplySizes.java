@@ -6,19 +6,24 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The largest recent reply to each class of a handle's commands. Thread-safe. */
 final class ReplySizes {
-  static final int UNKNOWN = Integer.MAX_VALUE;
+  /** A size is in doubt after this time, because other processes change the state too. */
+  private static final Duration VALID = Duration.ofSeconds(4);
 
-  /** A size is forgotten after this time, because other processes change the state too. */
-  static final Duration VALID = Duration.ofSeconds(4);
+  /** The least estimate while a size is in doubt. It lets only a few commands share an entry. */
+  private static final int IN_DOUBT_BYTES = 16 << 10;
 
   private record Largest(int bytes, long atNanos) {}
 
   private final Map<Class<?>, Largest> sizes = new ConcurrentHashMap<>();
 
-  /** Returns the likely size of the next reply, or {@link #UNKNOWN}. */
+  /** Returns the likely size of the next reply, which is the largest int before the first. */
   int of(Class<?> command, long nowNanos) {
     Largest known = sizes.get(command);
-    return known == null || nowNanos - known.atNanos() > VALID.toNanos() ? UNKNOWN : known.bytes();
+    if (known == null) {
+      return Integer.MAX_VALUE;
+    }
+    boolean isInDoubt = nowNanos - known.atNanos() > VALID.toNanos();
+    return isInDoubt ? Math.max(known.bytes(), IN_DOUBT_BYTES) : known.bytes();
   }
 
   void replied(Class<?> command, int bytes, long nowNanos) {

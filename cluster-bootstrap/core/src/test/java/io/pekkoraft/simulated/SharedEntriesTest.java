@@ -60,7 +60,7 @@ final class SharedEntriesTest {
     cluster().names().forEach(this::getSmallReply);
   }
 
-  /** A class of commands goes alone unless it has had a reply in the last seconds. */
+  /** A class of commands goes alone until it has had a reply. */
   private void getSmallReply(String process) {
     assertThat(outcomes(send(process, 1, id -> new Step(0, Kind.REFUSED))))
         .hasOnlyElementsOfType(Outcome.Rejected.class);
@@ -238,15 +238,21 @@ final class SharedEntriesTest {
   }
 
   @Test
-  void the_size_of_replies_is_forgotten_after_some_seconds() {
+  void fewer_commands_share_an_entry_after_some_quiet_seconds() {
     start(kit -> kit);
     cluster().elapse(Duration.ofSeconds(5));
-    assertThat(entriesOfBurst(CLIENT, 12, Kind.LARGE_REPLY)).isEqualTo(12);
 
+    assertThat(entriesOfBurst(CLIENT, 8 + 4 * 7, Kind.PLAIN)).isEqualTo(8 + 4);
+  }
+
+  @Test
+  void commands_share_entries_again_when_their_replies_have_become_small() {
+    start(kit -> kit);
+    assertThat(entriesOfBurst(CLIENT, 1, Kind.LARGE_REPLY)).isOne();
     cluster().elapse(Duration.ofSeconds(3));
     getSmallReply(CLIENT);
 
-    assertThat(entriesOfBurst(CLIENT, 12, Kind.PLAIN)).isLessThan(12);
+    assertThat(entriesOfBurst(CLIENT, 12, Kind.PLAIN)).isEqualTo(8 + 1);
   }
 
   @ParameterizedTest
