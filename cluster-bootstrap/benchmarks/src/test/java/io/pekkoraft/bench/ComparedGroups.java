@@ -47,7 +47,7 @@ final class ComparedGroups {
             directory,
             () -> {
               AtomicLong count = new AtomicLong();
-              return (_, _, _) ->
+              return (_, _, _, _) ->
                   ByteBuffer.allocate(Long.BYTES).putLong(count.incrementAndGet()).array();
             });
     return load -> {
@@ -74,9 +74,11 @@ final class ComparedGroups {
             directory,
             () -> {
               Accounts accounts = new Accounts(new HashMap<>());
-              return (command, offset, length) ->
-                  cbor.writeValueAsBytes(
-                      accounts.take(cbor.readValue(command, offset, length, Deposit.class)));
+              return (command, offset, length, wantsResult) -> {
+                Receipt receipt =
+                    accounts.take(cbor.readValue(command, offset, length, Deposit.class));
+                return wantsResult ? cbor.writeValueAsBytes(receipt) : new byte[0];
+              };
             });
     return load -> {
       var leader = group.leader();

@@ -45,9 +45,9 @@ final class JGroupsRaft {
 
   private final List<RaftHandle> members = new ArrayList<>();
 
-  /** Applies a command to the state of one member, and returns the reply. */
+  /** Applies a command to the state of one member, and returns the reply if it is wanted. */
   interface Handler {
-    byte[] apply(byte[] command, int offset, int length) throws IOException;
+    byte[] apply(byte[] command, int offset, int length, boolean wantsResult) throws IOException;
   }
 
   /** Its snapshots are empty, because no member of a benchmark restarts. */
@@ -55,7 +55,7 @@ final class JGroupsRaft {
     @Override
     public byte[] apply(byte[] command, int offset, int length, boolean wantsResult)
         throws IOException {
-      return handler.apply(command, offset, length);
+      return handler.apply(command, offset, length, wantsResult);
     }
 
     @Override
