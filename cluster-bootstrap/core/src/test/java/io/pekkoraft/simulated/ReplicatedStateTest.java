@@ -243,7 +243,9 @@ final class ReplicatedStateTest {
     shared.ask(follower, new Add(1));
     List<CompletableFuture<Long>> replies = new ArrayList<>();
     for (int i = 0; i < 1_200; i++) {
-      replies.add(shared.begin(follower, ref -> ref.ask(new Add(1))));
+      Duration own =
+          LIMIT.minusMillis(i % 2 == 0 ? 0 : 5); // so that no two commands share an entry
+      replies.add(shared.begin(follower, ref -> ref.withTimeout(own).ask(new Add(1))));
     }
     shared.cluster.await("one reply", LIMIT, replies.get(0));
     assertThat(replies).anyMatch(reply -> !reply.isDone());
