@@ -52,6 +52,7 @@ class OfferedTypesTest {
           "io.pekkoraft.api.Outcome$Overloaded", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.Outcome$Rejected", List.of("io.pekkoraft.api.Outcome$Cause cause"),
           "io.pekkoraft.api.RaftStatus", List.of("java.util.Set conditions"),
+          "io.pekkoraft.message.PeerMessage$AppendReply", List.of("boolean isAwaited"),
           "io.pekkoraft.message.PeerMessage",
               List.of(
                   "io.pekkoraft.message.FlushNotice",
