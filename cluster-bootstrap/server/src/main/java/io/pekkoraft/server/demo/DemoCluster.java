@@ -4,6 +4,7 @@ import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.OpenClients;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.local.ClusterFile;
@@ -69,6 +70,7 @@ final class DemoCluster {
     Files.createDirectories(options.data);
     ClusterFileWriter.write(file, options.nodes, options.port, options.httpPort);
     Map<String, NodeClient> clients = ClusterFile.read(file);
+    OpenClients.keep();
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     console.say(
         "starting " + clients.size() + " nodes, with their data in " + options.data + " ...");

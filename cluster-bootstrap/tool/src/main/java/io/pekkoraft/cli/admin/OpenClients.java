@@ -12,7 +12,14 @@ import java.util.WeakHashMap;
 public final class OpenClients {
   private static final Set<HttpClient> ALL = Collections.newSetFromMap(new WeakHashMap<>());
 
+  private static boolean areKept;
+
   private OpenClients() {}
+
+  /** Keeps the clients until the JVM ends, for a shutdown hook that sends requests. */
+  public static synchronized void keep() {
+    areKept = true;
+  }
 
   static synchronized HttpClient add(HttpClient client) {
     ALL.add(client);
@@ -21,6 +28,8 @@ public final class OpenClients {
 
   /** Ends all clients, and the requests that are under way. Call this just before the exit. */
   public static synchronized void shutDown() {
-    ALL.forEach(HttpClient::shutdownNow);
+    if (!areKept) {
+      ALL.forEach(HttpClient::shutdownNow);
+    }
   }
 }
