@@ -303,7 +303,13 @@ final class SharedEntriesTest {
   @Test
   void a_skip_of_a_timer_leaves_out_no_command_of_its_entry() {
     start(ApplicationTestKit::lenient);
-    var unused = send(leader(), BURST, plainBut(Kind.POISONED_TIMER, 8));
+    String leader = leader();
+    cluster().isolate(leader); // so that the next entry with a later time is a shared one
+    var unusedAlone = send(leader, 8, plainBut(Kind.POISONED_TIMER, 8));
+    cluster().elapse(Duration.ofMillis(5));
+    var unusedShared = send(leader, BURST - 8, id -> new Step(8 + id, Kind.PLAIN));
+    cluster().elapse(Duration.ofMillis(5));
+    cluster().calm();
 
     assertThat(skipAtLeader().cause()).contains("at step -1");
 
